@@ -3,13 +3,10 @@ package dev.kelvin.tls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
@@ -17,8 +14,6 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /** The TLS of a client: which servers it trusts, and the certificate that it shows to them. */
 public final class ClientTls {
-  private static final char[] NO_PASSWORD = {};
-
   private final X509ExtendedTrustManager servers;
   private final KeyManager[] keys;
   private final SSLContext context;
@@ -56,21 +51,10 @@ public final class ClientTls {
       throws IOException {
     try {
       return new ClientTls(
-          servers, credential.isPresent() ? keys(credential.get()) : new KeyManager[0]);
+          servers, credential.isPresent() ? credential.get().keyManagers() : new KeyManager[0]);
     } catch (GeneralSecurityException e) {
       throw new IOException("cannot use TLS: " + e.getMessage(), e);
     }
-  }
-
-  private static KeyManager[] keys(Credential credential)
-      throws GeneralSecurityException, IOException {
-    var store = KeyStore.getInstance(KeyStore.getDefaultType());
-    store.load(null, null);
-    store.setKeyEntry(
-        "key", credential.key(), NO_PASSWORD, credential.chain().toArray(Certificate[]::new));
-    var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    factory.init(store, NO_PASSWORD);
-    return factory.getKeyManagers();
   }
 
   /** Makes the engine for one connection that speaks HTTP/2. */

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
+import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
@@ -16,6 +17,8 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
 
 /**
  * A certificate and its private key. With them, a server or a client shows who it is.
@@ -23,6 +26,7 @@ import java.util.List;
  * @param chain the certificate, followed by those of the CAs between it and the root
  */
 public record Credential(List<X509Certificate> chain, PrivateKey key) {
+  private static final char[] NO_PASSWORD = {};
   private static final int SEQUENCE = 0x30;
   private static final int OCTET_STRING = 0x04;
 
@@ -143,6 +147,17 @@ public record Credential(List<X509Certificate> chain, PrivateKey key) {
       der.writeBytes(part);
     }
     return der.toByteArray();
+  }
+
+  /** Returns what an {@link javax.net.ssl.SSLContext} needs to show this certificate. */
+  public KeyManager[] keyManagers() throws GeneralSecurityException, IOException {
+    // This store never leaves memory. PKCS#12, the default, would encrypt the key in 10,000 rounds.
+    var store = KeyStore.getInstance("JKS");
+    store.load(null, null);
+    store.setKeyEntry("key", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
+    var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    factory.init(store, NO_PASSWORD);
+    return factory.getKeyManagers();
   }
 
   /** The time at which the first certificate of the chain expires. */

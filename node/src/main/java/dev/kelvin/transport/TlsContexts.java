@@ -9,14 +9,16 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import java.io.IOException;
+import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 
 /**
  * What a port needs for TLS, made of the contents of its files at one time.
@@ -45,9 +47,9 @@ record TlsContexts(
       List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 
   /** A client that connects again in time need not show its certificate again. */
-  private static final long SESSION_SECONDS = 600;
+  private static final int SESSION_SECONDS = 600;
 
-  private static final long SESSIONS = 1024;
+  private static final int SESSIONS = 1024;
 
   /**
    * @throws IOException if a file cannot be used; the message names it
@@ -60,7 +62,16 @@ record TlsContexts(
         settings.outgoing().equals(settings.own()) ? credential : settings.outgoing().read();
     boolean checked = settings.clients().trustedCa().isPresent();
     var revocations = Revocations.in(settings.clients().revocations());
-    var clients = checked ? new ClientTrust(settings.clients(), revocations) : null;
+    var clients =
+        checked
+            ? new TrustManager[] {new ClientTrust(settings.clients(), revocations)}
+            : new TrustManager[0];
+    // The other nodes make their certificates themselves, too.
+    TrustManager[] nodes = {
+      settings.selfSigned().isPresent()
+          ? Trust.ofAll()
+          : new NodeTrust(settings.clients().trustedCa(), revocations)
+    };
     var required = checked ? ClientAuth.REQUIRE : ClientAuth.NONE;
     // Probes and Prometheus have no certificate. The HTTP server itself refuses their requests for
     // keys.
@@ -71,19 +82,10 @@ record TlsContexts(
         shown,
         // Clients of gRPC offer only HTTP/2. Others, such as curl, offer both, and look for health
         // and metrics.
-        server(settings, credential, clients, required, HTTP_1, HTTP_2),
-        server(settings, credential, clients, requested, HTTP_1),
-        server(settings, credential, clients, required),
-        build(
-            settings,
-            SslContextBuilder.forClient()
-                .keyManager(shown.key(), shown.chain())
-                .trustManager(
-                    // The other nodes make their certificates themselves, too.
-                    settings.selfSigned().isPresent()
-                        ? Trust.ofAll()
-                        : new NodeTrust(settings.clients().trustedCa(), revocations)),
-            HTTP_2));
+        forNetty(settings, context(credential, clients), false, required, HTTP_1, HTTP_2),
+        forNetty(settings, context(credential, clients), false, requested, HTTP_1),
+        forNetty(settings, context(credential, clients), false, required),
+        forNetty(settings, context(shown, nodes), true, ClientAuth.NONE, HTTP_2));
   }
 
   /** The time at which the first certificate expires. */
@@ -99,38 +101,49 @@ record TlsContexts(
     return Pem.digest(texts);
   }
 
-  private static SslContext server(
+  /**
+   * Each use needs a context of its own, because a session must not be resumed under other rules.
+   * Netty's builder is not used: it tests itself with an RSA key, which costs a start half a
+   * second.
+   */
+  private static SSLContext context(Credential own, TrustManager[] others) throws IOException {
+    try {
+      var context = SSLContext.getInstance("TLS");
+      context.init(own.keyManagers(), others, null);
+      for (var sessions :
+          List.of(context.getServerSessionContext(), context.getClientSessionContext())) {
+        sessions.setSessionCacheSize(SESSIONS);
+        sessions.setSessionTimeout(SESSION_SECONDS);
+      }
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IOException("cannot use TLS: " + e.getMessage(), e);
+    }
+  }
+
+  private static SslContext forNetty(
       TlsSettings settings,
-      Credential credential,
-      ClientTrust clients,
+      SSLContext java,
+      boolean outgoing,
       ClientAuth certificates,
       String... protocols)
       throws IOException {
-    var builder = SslContextBuilder.forServer(credential.key(), credential.chain());
-    if (clients != null) {
-      builder.trustManager(clients);
-    }
-    return build(settings, builder.clientAuth(certificates), protocols);
-  }
-
-  private static SslContext build(
-      TlsSettings settings, SslContextBuilder builder, String... protocols) throws IOException {
-    var suites = cipherSuites(settings.cipherSuites());
-    builder
-        .sslProvider(SslProvider.JDK)
-        .protocols(settings.protocols())
-        .sessionCacheSize(SESSIONS)
-        .sessionTimeout(SESSION_SECONDS)
-        .ciphers(suites, SupportedCipherSuiteFilter.INSTANCE);
-    if (protocols.length > 0) {
-      builder.applicationProtocolConfig(
-          new ApplicationProtocolConfig(
-              Protocol.ALPN,
-              SelectorFailureBehavior.NO_ADVERTISE,
-              SelectedListenerFailureBehavior.ACCEPT,
-              protocols));
-    }
-    var context = builder.build();
+    var context =
+        new JdkSslContext(
+            java,
+            outgoing,
+            cipherSuites(settings.cipherSuites()),
+            SupportedCipherSuiteFilter.INSTANCE,
+            protocols.length == 0
+                ? ApplicationProtocolConfig.DISABLED
+                : new ApplicationProtocolConfig(
+                    Protocol.ALPN,
+                    SelectorFailureBehavior.NO_ADVERTISE,
+                    SelectedListenerFailureBehavior.ACCEPT,
+                    protocols),
+            certificates,
+            settings.protocols().toArray(String[]::new),
+            false);
     for (var suite : settings.cipherSuites()) {
       if (!context.cipherSuites().contains(javaName(suite))) {
         throw new IOException(
