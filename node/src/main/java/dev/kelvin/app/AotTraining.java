@@ -54,6 +54,13 @@ final class AotTraining {
       values.put(ServerOption.LISTEN_HTTP, addresses.get(PORTS * i + 2));
       values.put(ServerOption.LOG_LEVEL, "error");
       values.put(ServerOption.DISK_RESERVE, "1MiB");
+      values.put(ServerOption.BCRYPT_COST, "4");
+      if (i < NODES - 1) {
+        // So the recorded node has one peer with TLS, and one without.
+        values.put(ServerOption.AUTO_TLS, "true");
+        values.put(ServerOption.PEER_AUTO_TLS, "true");
+        values.put(ServerOption.TLS_OPTIONAL, "true");
+      }
       if (i == 0) {
         values.put(ServerOption.BOOTSTRAP, "true");
       } else {

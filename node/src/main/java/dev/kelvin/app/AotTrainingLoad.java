@@ -6,6 +6,11 @@ import dev.kelvin.proto.care.CareGrpc;
 import dev.kelvin.proto.care.State;
 import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.care.TransferRequest;
+import dev.kelvin.proto.etcdserverpb.AuthEnableRequest;
+import dev.kelvin.proto.etcdserverpb.AuthGrpc;
+import dev.kelvin.proto.etcdserverpb.AuthUserAddRequest;
+import dev.kelvin.proto.etcdserverpb.AuthUserGrantRoleRequest;
+import dev.kelvin.proto.etcdserverpb.AuthenticateRequest;
 import dev.kelvin.proto.etcdserverpb.Compare;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.KVGrpc;
@@ -19,14 +24,19 @@ import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.etcdserverpb.WatchCreateRequest;
 import dev.kelvin.proto.etcdserverpb.WatchGrpc;
 import dev.kelvin.proto.etcdserverpb.WatchRequest;
+import dev.kelvin.tls.ChannelSecurity;
+import dev.kelvin.tls.ClientTls;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -38,11 +48,21 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class AotTrainingLoad {
   private static final int CLIENTS = 192;
+  private static final int CONNECTIONS = 4;
   private static final int KEYS = 20_000;
   private static final long PATIENCE_SECONDS = 30;
 
   /** Duration of the load while the recorded node leads, and again while it follows. */
   private static final long SECONDS = 4;
+
+  private static final String ROOT = "root";
+  private static final AuthenticateRequest LOGIN =
+      AuthenticateRequest.newBuilder().setName(ROOT).setPassword(ROOT).build();
+  private static final Metadata.Key<String> TOKEN =
+      Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
+  /** What all calls send. Changed only while no client runs. */
+  private final Metadata headers = new Metadata();
 
   private final List<ManagedChannel> channels = new ArrayList<>();
   private volatile long end;
@@ -74,23 +94,36 @@ final class AotTrainingLoad {
   }
 
   private void run(Options first) throws Exception {
-    var admin = CareGrpc.newBlockingStub(channel(first.listenAddresses().peer()));
+    var admin = CareGrpc.newBlockingStub(channel(first.listenAddresses().peer(), Optional.empty()));
     awaitVoters(admin);
-    for (int i = 0; i < 4; i++) {
-      channel(first.listenAddresses().client());
+    var tls = Optional.of(ClientTls.trustingAll(Optional.empty()));
+    for (int i = 0; i < CONNECTIONS; i++) {
+      channel(first.listenAddresses().client(), i == 0 ? tls : Optional.empty());
     }
     stand();
     use();
     admin.transfer(TransferRequest.getDefaultInstance());
+    logIn();
     use();
     look(first);
   }
 
-  private ManagedChannel channel(Address address) {
+  private ManagedChannel channel(Address address, Optional<ClientTls> tls) {
     var channel =
-        NettyChannelBuilder.forAddress(address.host(), address.port()).usePlaintext().build();
+        NettyChannelBuilder.forAddress(address.host(), address.port(), ChannelSecurity.of(tls))
+            .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
+            .build();
     channels.add(channel);
     return channel;
+  }
+
+  /** Switches authentication on. All later calls have a token. */
+  private void logIn() {
+    var auth = AuthGrpc.newBlockingStub(channels.getLast());
+    auth.userAdd(AuthUserAddRequest.newBuilder().setName(ROOT).setPassword(ROOT).build());
+    auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser(ROOT).setRole(ROOT).build());
+    auth.authEnable(AuthEnableRequest.getDefaultInstance());
+    headers.put(TOKEN, auth.authenticate(LOGIN).getToken());
   }
 
   private static void awaitVoters(CareGrpc.CareBlockingStub admin) throws TimeoutException {
@@ -135,7 +168,7 @@ final class AotTrainingLoad {
     var under = new Phaser(1);
     for (int i = 0; i < CLIENTS; i++) {
       under.register();
-      new Client(KVGrpc.newStub(channels.get(1 + i % 4)), i, under).next();
+      new Client(channels.get(1 + i % CONNECTIONS), i, under).next();
     }
     under.awaitAdvanceInterruptibly(
         under.arriveAndDeregister(), SECONDS + PATIENCE_SECONDS, TimeUnit.SECONDS);
@@ -146,11 +179,13 @@ final class AotTrainingLoad {
     private static final ByteString VALUE = ByteString.copyFrom(new byte[200]);
 
     private final KVGrpc.KVStub kv;
+    private final AuthGrpc.AuthStub auth;
     private final Phaser under;
     private int turn;
 
-    Client(KVGrpc.KVStub kv, int turn, Phaser under) {
-      this.kv = kv;
+    Client(ManagedChannel channel, int turn, Phaser under) {
+      kv = KVGrpc.newStub(channel);
+      auth = AuthGrpc.newStub(channel);
       this.turn = turn;
       this.under = under;
     }
@@ -172,6 +207,7 @@ final class AotTrainingLoad {
                 range.setRangeEnd(ByteString.copyFromUtf8("key-9")).setLimit(50).build(), answer());
         case 4, 5, 6, 7 -> kv.range(range.setSerializable(true).build(), answer());
         case 8, 9, 10, 11, 12, 13, 14, 15 -> kv.range(range.build(), answer());
+        case 16, 17 -> auth.authenticate(LOGIN, answer());
         default -> kv.put(put, answer());
       }
     }
@@ -185,7 +221,7 @@ final class AotTrainingLoad {
 
         @Override
         public void onError(Throwable error) {
-          // Some calls fail while leadership moves.
+          // Some calls fail while leadership moves, and logins while there are no users.
           next();
         }
 
