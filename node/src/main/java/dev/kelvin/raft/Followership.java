@@ -38,8 +38,14 @@ final class Followership {
     } else if (log.matches(request.prevIndex(), request.prevTerm())) {
       log.appendAfterMatch(request.entries());
       long last = request.prevIndex() + request.entries().size();
-      log.commitTo(Math.min(request.commit(), last));
-      accept(request.from(), last);
+      long commit = Math.min(request.commit(), last);
+      // A request that brings only a new commit index needs no answer. A leader that misses an
+      // acknowledgement asks again after its next heartbeat, and the index is not new then.
+      boolean onlyCommit = request.entries().isEmpty() && commit > log.commit();
+      log.commitTo(commit);
+      if (!onlyCommit) {
+        accept(request.from(), last);
+      }
     } else {
       long hint = log.lastIndexOfTermAtMost(request.prevIndex(), request.prevTerm());
       promises.send(

@@ -29,12 +29,16 @@ class LogReplicationSection53Test {
   }
 
   private static Message.AppendResponse answer(TestNode node, Message.AppendRequest request) {
+    return (Message.AppendResponse) answers(node, request).getLast();
+  }
+
+  private static List<Message> answers(TestNode node, Message.AppendRequest request) {
     node.raft.step(request);
     var messages = new ArrayList<>(node.take());
     while (!node.writes.isEmpty()) {
       messages.addAll(node.write());
     }
-    return (Message.AppendResponse) messages.getLast();
+    return messages;
   }
 
   private static Message.AppendRequest append(
@@ -83,14 +87,21 @@ class LogReplicationSection53Test {
   @Test
   void aFollowerCommitsOnlyWhatItKnowsToMatch() {
     var node = follower(1, 1, 1);
-    answer(node, append(1, 1, 1, 3));
+    answers(node, append(1, 1, 1, 3));
     assertEquals(1, node.raft.status().commit());
+  }
+
+  @Test
+  void aNewCommitIndexAloneIsAnsweredOnlyWhenTheLeaderAsksAgain() {
+    var node = follower(1, 1);
+    assertEquals(List.of(), answers(node, append(1, 2, 1, 2)));
+    assertEquals(2, answer(node, append(1, 2, 1, 2)).index());
   }
 
   @Test
   void whatIsCommittedIsNeverReplaced() {
     var node = follower(1, 1);
-    answer(node, append(1, 2, 1, 2));
+    answers(node, append(1, 2, 1, 2));
     assertEquals(2, answer(node, append(2, 0, 0, 2, entry(1, 2))).index());
     assertEquals(List.of(1L, 1L), terms(node));
   }
