@@ -411,8 +411,8 @@ final class OptionParser {
   }
 
   private static int ops(String text) {
-    if (!text.matches("\\d{1,6}") || Integer.parseInt(text) < 1) {
-      throw new IllegalArgumentException("must be a number from 1 to 999999");
+    if (!text.matches("\\d{1,6}|1000000") || Integer.parseInt(text) < 1) {
+      throw new IllegalArgumentException("must be a number from 1 to 1000000");
     }
     return Integer.parseInt(text);
   }

@@ -473,7 +473,7 @@ class CommandLineTest {
         "--log-segment-size=1KiB | --log-segment-size: must be from 1MiB to 1GiB, got \"1KiB\"",
         "--max-request-bytes=32MiB | --max-request-bytes: must be from 1KiB to 15MiB, got"
             + " \"32MiB\"",
-        "--max-txn-ops=0 | --max-txn-ops: must be a number from 1 to 999999, got \"0\"",
+        "--max-txn-ops=0 | --max-txn-ops: must be a number from 1 to 1000000, got \"0\"",
         "--auto-compaction-mode=age | --auto-compaction-mode: must be periodic or revision, got"
             + " \"age\"",
         "--auto-compaction-retention=1d | --auto-compaction-retention: must be a duration like 1h"
