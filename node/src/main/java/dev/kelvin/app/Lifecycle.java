@@ -3,6 +3,7 @@ package dev.kelvin.app;
 import dev.kelvin.api.cache.TcpServers;
 import dev.kelvin.api.etcd.EtcdServer;
 import dev.kelvin.login.Caller;
+import dev.kelvin.task.LowPriority;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
@@ -47,6 +48,8 @@ public class Lifecycle {
     if (launch.options().exitWhenRemoved()) {
       launch.running().whenRemoved(() -> Quarkus.asyncExit(0));
     }
+    LowPriority.ofCompiler();
+    HeapTrimmer.start();
   }
 
   /**

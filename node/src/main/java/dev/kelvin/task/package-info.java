@@ -1,2 +1,2 @@
-/** Periodic background tasks, and versions of files that such tasks look at. */
+/** Background work: periodic tasks, versions of files that they look at, and low priorities. */
 package dev.kelvin.task;

@@ -1,0 +1,84 @@
+package dev.kelvin.app;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import dev.kelvin.task.PeriodicTask;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.concurrent.Executors;
+import java.util.function.LongSupplier;
+
+/**
+ * Gives the heap that a burst of requests took back to the system, when the burst is over. The
+ * JVM's parallel collector does that only in a full collection, for which a quiet node has no
+ * reason. The number of collections tells how busy the node is.
+ */
+final class HeapTrimmer {
+  private static final long PERIOD_MILLIS = 15_000;
+
+  /** From this number of collections in a period on, the node is busy. */
+  private static final int BUSY = 5;
+
+  /** Up to this number, it is quiet. */
+  private static final int QUIET = 1;
+
+  /** With more than this in use, the pause of a full collection could cause an election. */
+  private static final long MAX_USED_BYTES = 512 << 20;
+
+  private final LongSupplier collections;
+  private final Runnable trim;
+  private long counted;
+  private boolean burst;
+
+  /**
+   * @param collections tells the number of collections since the start
+   */
+  HeapTrimmer(LongSupplier collections, Runnable trim) {
+    this.collections = collections;
+    this.trim = trim;
+    counted = collections.getAsLong();
+  }
+
+  /** Looks after the heap until the process ends. */
+  static void start() {
+    var thread = Thread.ofPlatform().name("kelvin-heap").daemon().factory();
+    PeriodicTask.start(
+        Executors.newSingleThreadScheduledExecutor(thread),
+        PERIOD_MILLIS,
+        "The look at the heap",
+        new HeapTrimmer(HeapTrimmer::collections, HeapTrimmer::trim)::look);
+  }
+
+  /** Called at the end of each period. */
+  void look() {
+    long recent = collections.getAsLong() - counted;
+    counted += recent;
+    if (recent >= BUSY) {
+      burst = true;
+    } else if (burst && recent <= QUIET) {
+      burst = false;
+      trim.run();
+    }
+  }
+
+  private static long collections() {
+    return ManagementFactory.getGarbageCollectorMXBeans().stream()
+        .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+        .sum();
+  }
+
+  /** The limit for free heap holds only for this collection. Under load it would cause more. */
+  private static void trim() {
+    var runtime = Runtime.getRuntime();
+    if (runtime.totalMemory() - runtime.freeMemory() > MAX_USED_BYTES) {
+      return;
+    }
+    var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    var least = jvm.getVMOption("MinHeapFreeRatio");
+    var most = jvm.getVMOption("MaxHeapFreeRatio");
+    jvm.setVMOption(least.getName(), "10");
+    jvm.setVMOption(most.getName(), "30");
+    System.gc();
+    jvm.setVMOption(most.getName(), most.getValue());
+    jvm.setVMOption(least.getName(), least.getValue());
+  }
+}
