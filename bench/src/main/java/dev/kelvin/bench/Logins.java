@@ -33,8 +33,10 @@ final class Logins {
   private static final int LOGINS = 10_000;
   private static final int CONNECTIONS = 300;
 
-  /** Without this limit, a round would take minutes, because etcd uses bcrypt for each login. */
-  private static final long PATIENCE_SECONDS = 15;
+  /**
+   * As long as a Kelvin node lets a login wait. etcd would take minutes: it uses bcrypt for each.
+   */
+  private static final long PATIENCE_SECONDS = 60;
 
   private static final Load.Plan WARM_UP =
       new Load.Plan(

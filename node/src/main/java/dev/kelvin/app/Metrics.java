@@ -339,7 +339,7 @@ public class Metrics {
         .value(meter.dropped(), "result", "dropped");
     page.gauge(
         "kelvin_logins_waiting",
-        "Passwords that wait to be checked or hashed.",
+        "Passwords that wait to be checked or hashed, and logins that wait for a token.",
         authenticator.waiting());
   }
 

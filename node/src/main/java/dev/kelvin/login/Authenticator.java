@@ -5,11 +5,11 @@ import dev.kelvin.auth.AuthChanges;
 import dev.kelvin.auth.AuthState;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.task.LowPriority;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Finds out who the clients of a node are. Thread-safe. */
@@ -19,16 +19,17 @@ public final class Authenticator implements AutoCloseable {
   private final ScheduledThreadPoolExecutor threads =
       new ScheduledThreadPoolExecutor(
           THREADS,
-          Thread.ofPlatform().name("login-", 0).daemon().factory(),
+          LowPriority.of(Thread.ofPlatform().name("login-", 0).daemon().factory()),
           new ThreadPoolExecutor.DiscardPolicy());
   private final LoginQueue queue = new LoginQueue(threads);
+  private final TokenIssuer issuer = new TokenIssuer();
   private final LoginMeter meter = new LoginMeter();
   private final Passwords passwords;
   private final Tokens tokens;
 
-  /** Receives the result of a login, on any thread. The receiver must not block. */
-  public interface Login {
-    void done(Caller.LoggedIn user);
+  /** Receives a result, on any thread. The receiver must not block. */
+  public interface Receiver<T> {
+    void done(T result);
 
     void refused(ApiError refusal);
 
@@ -36,16 +37,6 @@ public final class Authenticator implements AutoCloseable {
     default boolean gone() {
       return false;
     }
-  }
-
-  /** Receives the hash of a new password, on any thread. The receiver must not block. */
-  public interface Hashed {
-    /**
-     * @param hash in Base64
-     */
-    void done(String hash);
-
-    void refused(ApiError refusal);
   }
 
   /**
@@ -97,7 +88,8 @@ public final class Authenticator implements AutoCloseable {
    *
    * @param auth returns the current users
    */
-  public void login(Supplier<AuthState> auth, String name, String password, Login then) {
+  public void login(
+      Supplier<AuthState> auth, String name, String password, Receiver<Caller.LoggedIn> then) {
     var state = auth.get();
     if (!state.enabled()) {
       then.refused(ApiError.AUTH_NOT_ENABLED);
@@ -132,15 +124,10 @@ public final class Authenticator implements AutoCloseable {
     }
   }
 
-  /**
-   * Makes a token for a user who has logged in. A signature can take a millisecond. It does not
-   * wait for the passwords of other users.
-   *
-   * @param then gets null if this node has no key that can sign; called on any thread, and must not
-   *     block
-   */
-  public void token(Caller.LoggedIn user, AuthState state, Consumer<String> then) {
-    Thread.startVirtualThread(() -> then.accept(tokens.issue(user, state.revision())));
+  /** Makes a token for a user who has logged in, as {@link TokenIssuer} describes it. */
+  public void token(Caller.LoggedIn user, AuthState state, Receiver<String> then) {
+    long revision = state.revision();
+    issuer.add(user.user(), () -> tokens.issue(user, revision), then);
   }
 
   /** Whether nobody can have a password because of its length. */
@@ -149,8 +136,8 @@ public final class Authenticator implements AutoCloseable {
         || password.getBytes(StandardCharsets.UTF_8).length > Passwords.MAX_BYTES;
   }
 
-  /** Hashes a new password, which must not be too long. */
-  public void hash(String password, Hashed then) {
+  /** Hashes a new password, which must not be too long. The hash is in Base64. */
+  public void hash(String password, Receiver<String> then) {
     passwords.hash(password, then);
   }
 
@@ -158,13 +145,14 @@ public final class Authenticator implements AutoCloseable {
     return meter;
   }
 
-  /** Number of passwords that wait to be checked or hashed. */
+  /** Number of passwords that wait to be checked or hashed, and of logins that wait for a token. */
   public int waiting() {
-    return queue.waiting();
+    return queue.waiting() + issuer.waiting();
   }
 
   @Override
   public void close() {
     threads.shutdownNow();
+    issuer.close();
   }
 }

@@ -19,7 +19,7 @@ final class LoginQueue {
   /** Limit for one user, so that others find room. */
   private static final int MAX_WAITING_PER_USER = MAX_WAITING / 2;
 
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   /** Each failure adds this to the delay, up to the tenth. */
   private static final long DELAY_MILLIS = 100;
@@ -33,7 +33,9 @@ final class LoginQueue {
     boolean run();
 
     /** Whether {@link #run} takes only microseconds and succeeds. */
-    boolean isQuick();
+    default boolean isQuick() {
+      return false;
+    }
 
     /** Whether nobody waits for the result any more. */
     default boolean isAbandoned() {

@@ -146,7 +146,7 @@ final class Passwords {
     }
   }
 
-  void hash(String password, Authenticator.Hashed then) {
+  void hash(String password, Authenticator.Receiver<String> then) {
     var bytes = password.getBytes(StandardCharsets.UTF_8);
     boolean added =
         queue.add(
@@ -157,11 +157,6 @@ final class Passwords {
                 var hash = HASHER.hash(cost, bytes);
                 then.done(Base64.getEncoder().encodeToString(hash));
                 return true;
-              }
-
-              @Override
-              public boolean isQuick() {
-                return false;
               }
 
               @Override

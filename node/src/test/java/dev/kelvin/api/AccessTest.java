@@ -11,6 +11,7 @@ import dev.kelvin.auth.Principal;
 import dev.kelvin.auth.Users;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
+import dev.kelvin.login.Received;
 import dev.kelvin.proto.etcdserverpb.CompactionRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseLeasesRequest;
@@ -21,9 +22,7 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.store.Outcome;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -137,11 +136,11 @@ class AccessTest {
 
   @Test
   void aStreamEndsWithThePasswordOfItsUser() throws Exception {
-    var token = new CompletableFuture<String>();
+    var token = new Received<String>();
     Handlers.AUTHENTICATOR.token(
-        new Caller.LoggedIn("ann", bytes("hash of ann"), auth.revision()), auth, token::complete);
+        new Caller.LoggedIn("ann", bytes("hash of ann"), auth.revision()), auth, token);
     var access = requests.access();
-    var client = access.ofStream(new Caller.Token(token.get(10, TimeUnit.SECONDS)));
+    var client = access.ofStream(new Caller.Token((String) token.await()));
     var range = RangeRequest.newBuilder().setKey(bytes("a")).build();
     node.store.auth = Users.after(auth, Users.addRole("numbers"));
     assertNull(access.refusal(range, client));

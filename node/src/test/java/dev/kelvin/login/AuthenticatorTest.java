@@ -8,15 +8,13 @@ import dev.kelvin.auth.AuthState;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.auth.Users;
 import dev.kelvin.error.ApiError;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -44,57 +42,34 @@ class AuthenticatorTest {
   }
 
   private String hash(String password) throws Exception {
-    var result = new CompletableFuture<String>();
-    node.hash(
-        password,
-        new Authenticator.Hashed() {
-          @Override
-          public void done(String hash) {
-            result.complete(new String(Base64.getDecoder().decode(hash)));
-          }
-
-          @Override
-          public void refused(ApiError refusal) {
-            result.completeExceptionally(new IOException(refusal.text()));
-          }
-        });
-    return result.get(10, TimeUnit.SECONDS);
+    var hash = new Received<String>();
+    node.hash(password, hash);
+    return new String(Base64.getDecoder().decode((String) hash.await()));
   }
 
-  /** Completes with a user or with a refusal. */
-  private CompletableFuture<Object> login(String name, String password) {
+  private Received<Caller.LoggedIn> login(String name, String password) {
     return login(node, () -> state, name, password);
   }
 
-  private static CompletableFuture<Object> login(
+  private static Received<Caller.LoggedIn> login(
       Authenticator to, Supplier<AuthState> auth, String name, String password) {
-    var result = new CompletableFuture<>();
-    to.login(
-        auth,
-        name,
-        password,
-        new Authenticator.Login() {
-          @Override
-          public void done(Caller.LoggedIn user) {
-            result.complete(user);
-          }
-
-          @Override
-          public void refused(ApiError refusal) {
-            result.complete(refusal);
-          }
-        });
-    return result;
+    var login = new Received<Caller.LoggedIn>();
+    to.login(auth, name, password, login);
+    return login;
   }
 
   private Object result(String name, String password) throws Exception {
-    return login(name, password).get(10, TimeUnit.SECONDS);
+    return login(name, password).await();
+  }
+
+  private Received<String> askForToken(Caller.LoggedIn user) {
+    var token = new Received<String>();
+    node.token(user, state, token);
+    return token;
   }
 
   private String token(Caller.LoggedIn user) throws Exception {
-    var token = new CompletableFuture<String>();
-    node.token(user, state, token::complete);
-    return token.get(10, TimeUnit.SECONDS);
+    return (String) askForToken(user).await();
   }
 
   private Principal root() {
@@ -123,7 +98,7 @@ class AuthenticatorTest {
     var next = Users.after(state, Users.changePassword("root", hash("new")));
     var known = new ArrayDeque<>(List.of(state));
     var login = login(node, () -> known.isEmpty() ? next : known.remove(), "root", "new");
-    assertTrue(login.get(10, TimeUnit.SECONDS) instanceof Caller.LoggedIn);
+    assertTrue(login.await() instanceof Caller.LoggedIn);
     assertEquals(0, node.meter().wrong());
   }
 
@@ -153,12 +128,12 @@ class AuthenticatorTest {
 
   @Test
   void tenThousandLoginsOfOneUserTakeOneCheck() throws Exception {
-    var logins = new ArrayList<CompletableFuture<Object>>();
+    var logins = new ArrayList<Received<Caller.LoggedIn>>();
     for (int i = 0; i < 10_000; i++) {
       logins.add(login("root", "secret"));
     }
     for (var login : logins) {
-      assertTrue(login.get(30, TimeUnit.SECONDS) instanceof Caller.LoggedIn);
+      assertTrue(login.await() instanceof Caller.LoggedIn);
     }
     assertEquals(10_000, node.meter().accepted());
   }
@@ -171,6 +146,25 @@ class AuthenticatorTest {
     }
     assertEquals(root(), node.identify(new Caller.Token(token(user)), state));
     assertTrue(node.waiting() > 0);
+  }
+
+  @Test
+  void aCrowdGetsAThousandTokensASecondAndOtherUsersDoNotWaitForIt() throws Exception {
+    var root = (Caller.LoggedIn) result("root", "secret");
+    long begin = System.nanoTime();
+    var crowd = Stream.generate(() -> askForToken(root)).limit(5_000).toList();
+    token(new Caller.LoggedIn("ann", root.passwordHash(), root.revision()));
+    assertFalse(crowd.getLast().arrived());
+    assertTrue(crowd.get(500).await() instanceof String);
+    assertTrue(System.nanoTime() - begin > Duration.ofMillis(400).toNanos());
+  }
+
+  @Test
+  void tooManyLoginsThatWaitForATokenAreRefused() throws Exception {
+    var root = (Caller.LoggedIn) result("root", "secret");
+    var crowd = Stream.generate(() -> askForToken(root)).limit(LoginQueue.MAX_WAITING);
+    var last = crowd.toList().reversed().stream().filter(Received::arrived).findFirst();
+    assertEquals(ApiError.TOO_MANY_REQUESTS, last.orElseThrow().await());
   }
 
   @Test

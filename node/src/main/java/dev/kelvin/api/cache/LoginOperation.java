@@ -47,7 +47,7 @@ final class LoginOperation extends JsonOperation {
             access::state,
             asked.user(),
             asked.password(),
-            new Authenticator.Login() {
+            new Authenticator.Receiver<>() {
               @Override
               public void done(Caller.LoggedIn user) {
                 executor().execute(() -> succeed(user));

@@ -44,6 +44,7 @@ import dev.kelvin.store.CommandKind;
 import dev.kelvin.store.Outcome;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -66,12 +67,14 @@ final class AuthService {
   private final Node node;
   private final RequestHandler requests;
   private final Access access;
+  private final Authenticator authenticator;
   private final ResponseEncoder answers;
 
   AuthService(Node node, RequestHandler requests, ResponseEncoder answers) {
     this.node = node;
     this.requests = requests;
     access = requests.access();
+    authenticator = access.authenticator();
     this.answers = answers;
   }
 
@@ -236,21 +239,7 @@ final class AuthService {
   }
 
   private void hash(AuthCommand command, String password, Exchange exchange) {
-    access
-        .authenticator()
-        .hash(
-            password,
-            new Authenticator.Hashed() {
-              @Override
-              public void done(String hash) {
-                exchange.executor().execute(() -> propose(with(command, hash), exchange));
-              }
-
-              @Override
-              public void refused(ApiError refusal) {
-                exchange.executor().execute(() -> exchange.refuse(refusal));
-              }
-            });
+    authenticator.hash(password, then(exchange, hash -> propose(with(command, hash), exchange)));
   }
 
   private static AuthCommand with(AuthCommand command, String hash) {
@@ -276,21 +265,31 @@ final class AuthService {
     requests.barrier(
         exchange,
         () ->
-            access
-                .authenticator()
-                .login(access::state, request.getName(), request.getPassword(), login(exchange)));
+            authenticator.login(
+                access::state,
+                request.getName(),
+                request.getPassword(),
+                then(exchange, user -> issueToken(user, exchange))));
   }
 
-  private Authenticator.Login login(Exchange exchange) {
-    return new Authenticator.Login() {
+  private void issueToken(Caller.LoggedIn user, Exchange exchange) {
+    authenticator.token(
+        user,
+        access.state(),
+        then(
+            exchange,
+            token -> {
+              var response = AuthenticateResponse.newBuilder().setHeader(header()).setToken(token);
+              exchange.done(new Outcome.Done(response.build()));
+            }));
+  }
+
+  /** Continues on the executor of an exchange, or refuses its request. */
+  private static <T> Authenticator.Receiver<T> then(Exchange exchange, Consumer<T> next) {
+    return new Authenticator.Receiver<>() {
       @Override
-      public void done(Caller.LoggedIn user) {
-        access
-            .authenticator()
-            .token(
-                user,
-                access.state(),
-                token -> exchange.executor().execute(() -> answer(token, exchange)));
+      public void done(T result) {
+        exchange.executor().execute(() -> next.accept(result));
       }
 
       @Override
@@ -303,15 +302,5 @@ final class AuthService {
         return exchange.gone();
       }
     };
-  }
-
-  private void answer(String token, Exchange exchange) {
-    if (token == null) {
-      exchange.refuse(ApiError.VERIFY_ONLY);
-    } else {
-      exchange.done(
-          new Outcome.Done(
-              AuthenticateResponse.newBuilder().setHeader(header()).setToken(token).build()));
-    }
   }
 }

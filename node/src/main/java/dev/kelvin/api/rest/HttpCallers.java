@@ -84,7 +84,7 @@ final class HttpCallers {
             access::state,
             text.substring(0, colon),
             text.substring(colon + 1),
-            new Authenticator.Login() {
+            new Authenticator.Receiver<>() {
               @Override
               public void done(Caller.LoggedIn user) {
                 BODIES.giveBack(body);
