@@ -256,6 +256,14 @@ final class CompareCommand {
       return withSection(
           page, section("Ten thousand logins at once", Logins.DESCRIPTION, verdicts, versions));
     }
+    if (given.flag("--only-large")) {
+      var title = "Requests that touch a million keys";
+      return withSection(page, section(title, LargeRequests.DESCRIPTION, verdicts, versions));
+    }
+    if (given.flag("--only-ten-million")) {
+      return withSection(
+          page, section("Ten million keys", TenMillion.DESCRIPTION, verdicts, versions));
+    }
     if (given.flag("--tls")) {
       return withSection(page, section("With TLS", TLS_DESCRIPTION, verdicts, versions));
     }

@@ -33,6 +33,14 @@ import java.util.concurrent.locks.LockSupport;
  * the nodes need.
  */
 final class LargeRequests {
+  /** What the page of a run says about the measurement. */
+  static final String DESCRIPTION =
+      """
+      These requests run one after another, while three clients put small keys elsewhere. Keys have \
+      some 25 bytes and values 100 bytes, unless the row says otherwise. Both systems run three \
+      nodes with default options. They answer a deletion that takes longer than 7 s with "request \
+      timed out", and carry it out.""";
+
   private static final int KEYS = 1_000_000;
   private static final int PAGES = 200;
   private static final String PAGED = "%d pages of %d among them".formatted(PAGES, Pages.KEYS);

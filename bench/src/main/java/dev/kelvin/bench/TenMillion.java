@@ -26,6 +26,13 @@ final class TenMillion {
   /** A key may cost no more than among a million. Two measurements of equal costs can differ. */
   private static final double LIMIT = 1.1;
 
+  /** What the page of a run says about the measurement. */
+  static final String DESCRIPTION =
+      """
+      Both systems run three nodes with default options, one system after the other. etcd has a \
+      larger space quota. The keys are written in their order, by transactions. The first million \
+      is measured before the others are written.""";
+
   /**
    * What a number of keys costs.
    *
