@@ -54,6 +54,9 @@ final class EtcdBenchmark {
    * higher latency.
    */
   record Summary(double perSecond, double p99Millis) {
+    /** Sorts as the worst of all rounds. */
+    private static final Summary FAILED = new Summary(0, Double.NaN);
+
     /**
      * Parses the output of {@code benchmark}.
      *
@@ -111,7 +114,13 @@ final class EtcdBenchmark {
   private void measure(
       int round, Workload workload, LocalCluster cluster, Map<Workload, List<Summary>> summaries)
       throws InterruptedException {
-    var summary = Summary.parse(output(workload, cluster));
+    var summary = Summary.FAILED;
+    try {
+      summary = Summary.parse(output(workload, cluster));
+    } catch (IllegalStateException e) {
+      // The other numbers still count.
+      progress.printf("%s: %s%n", cluster.title(), e.getMessage());
+    }
     progress.printf(
         "round %d  %-6s benchmark %s: %.0f/s  p99 %.2f ms%n",
         round, cluster.title(), workload.title, summary.perSecond, summary.p99Millis);
