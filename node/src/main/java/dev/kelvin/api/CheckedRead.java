@@ -1,8 +1,8 @@
 package dev.kelvin.api;
 
+import com.google.protobuf.MessageLite;
 import dev.kelvin.auth.AuthState;
 import dev.kelvin.error.ApiError;
-import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.store.Outcome;
 
 /**
@@ -12,7 +12,7 @@ import dev.kelvin.store.Outcome;
  *
  * @param checked users and roles when the read began
  */
-record CheckedRead(RangeRequest request, Exchange exchange, Access access, AuthState checked)
+record CheckedRead(MessageLite request, Exchange exchange, Access access, AuthState checked)
     implements ForwardingExchange {
   private ApiError refusal() {
     return access.state() == checked ? null : access.refusal(request, caller());

@@ -22,6 +22,7 @@ import dev.kelvin.runtime.Node;
 import dev.kelvin.store.CommandKind;
 import dev.kelvin.store.Outcome;
 import dev.kelvin.store.PutWithTtl;
+import dev.kelvin.store.ReadOnlyTxn;
 import dev.kelvin.store.Reader;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -149,7 +150,7 @@ public final class RequestHandler {
     }
   }
 
-  private void checkedRead(RangeRequest request, Exchange exchange, Consumer<Exchange> action) {
+  private void checkedRead(MessageLite request, Exchange exchange, Consumer<Exchange> action) {
     var state = access.state();
     if (!state.enabled()) {
       action.accept(exchange);
@@ -230,21 +231,29 @@ public final class RequestHandler {
   }
 
   /**
-   * Carries out a transaction. One that only reads goes through the log, too, so that all
-   * transactions take the same path and have one order.
+   * Carries out a transaction. One that only reads ranges of keys is a linearizable read, so that
+   * writes do not wait for it. All others go through the log, in batches.
    *
    * @param payload the request's bytes, as received; kept, not copied
    */
   public void txn(TxnRequest request, byte[] payload, Exchange exchange) {
-    long cost = quota.on() ? SpaceQuota.cost(request) : 0;
-    proposeReading(
-        CommandKind.TXN,
+    var fault = RequestChecks.txn(request, limits.maxTxnOps());
+    WriteResponseSizes.Answer answer =
+        (measure, most) -> WriteResponseSizes.length(measure, request, most);
+    if (refusal(exchange, fault, payload) == null && ReadOnlyTxn.onlyScans(request)) {
+      Runnable read = () -> barrier(exchange, () -> scan(request, exchange));
+      require(request, exchange, () -> reserve(payload.length, exchange, answer, read));
+    } else {
+      long cost = quota.on() ? SpaceQuota.cost(request) : 0;
+      proposeReading(CommandKind.TXN, request, payload, fault, cost, exchange, answer);
+    }
+  }
+
+  private void scan(TxnRequest request, Exchange exchange) {
+    checkedRead(
         request,
-        payload,
-        RequestChecks.txn(request, limits.maxTxnOps()),
-        cost,
         exchange,
-        (measure, most) -> WriteResponseSizes.length(measure, request, most));
+        checked -> inPool(pool::offerLong, checked, reader -> reader.txn(request)));
   }
 
   /**
@@ -409,13 +418,7 @@ public final class RequestHandler {
       ApiError fault,
       long cost,
       Exchange exchange) {
-    var error = admit(exchange, false);
-    if (error == null) {
-      error = fault;
-    }
-    if (error == null && payload.length > limits.maxRequestBytes()) {
-      error = ApiError.TOO_LARGE;
-    }
+    var error = refusal(exchange, fault, payload);
     if (error != null) {
       exchange.refuse(error);
     } else if (access.isOn()) {
@@ -423,6 +426,15 @@ public final class RequestHandler {
     } else {
       submit(kind, Principal.NOBODY, payload, cost, exchange, outcome -> answer(exchange, outcome));
     }
+  }
+
+  /** Returns why this node does not take a request, whoever makes it; null if it does. */
+  private ApiError refusal(Exchange exchange, ApiError fault, byte[] payload) {
+    var error = admit(exchange, false);
+    if (error == null) {
+      error = fault;
+    }
+    return error == null && payload.length > limits.maxRequestBytes() ? ApiError.TOO_LARGE : error;
   }
 
   private Principal client(Exchange exchange) {

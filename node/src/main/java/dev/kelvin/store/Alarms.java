@@ -79,15 +79,9 @@ final class Alarms {
   private static boolean changes(Command command) throws InvalidProtocolBufferException {
     return switch (command.kind()) {
       case PUT, TIMED_PUT, DELETE_RANGE, COMPACT, LEASE_GRANT, LEASE_REVOKE, LEASE_EXPIRE -> true;
-      case TXN -> !onlyReads(TxnRequest.parseFrom(command.payload()));
+      case TXN -> !ReadOnlyTxn.onlyReads(TxnRequest.parseFrom(command.payload()));
       case LEASE_CHECKPOINT, ALARM, MEMBER, AUTH -> false;
     };
-  }
-
-  /** As in etcd, a nested transaction does not count as a read, even if it only reads. */
-  private static boolean onlyReads(TxnRequest txn) {
-    return txn.getSuccessList().stream().allMatch(op -> op.hasRequestRange())
-        && txn.getFailureList().stream().allMatch(op -> op.hasRequestRange());
   }
 
   byte[] encode() {

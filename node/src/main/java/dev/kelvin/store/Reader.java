@@ -5,6 +5,7 @@ import dev.kelvin.auth.AuthState;
 import dev.kelvin.auth.KeyRanges;
 import dev.kelvin.proto.etcdserverpb.HashKVRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
+import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import java.util.List;
 import java.util.function.Consumer;
@@ -30,6 +31,14 @@ public interface Reader {
    *     many keys must be counted
    */
   Outcome range(RangeRequest request, long maxBytes);
+
+  /**
+   * Executes a transaction that has no operations but ranges. The response shows the state at one
+   * revision. This can take long.
+   *
+   * @return {@link Outcome.Done} with a TxnResponse, or {@link Outcome.Failed}
+   */
+  Outcome txn(TxnRequest request);
 
   /**
    * Returns the length of the keys and values in the response to a range request, in bytes, at this

@@ -5,6 +5,7 @@ import dev.kelvin.auth.AuthState;
 import dev.kelvin.auth.KeyRanges;
 import dev.kelvin.proto.etcdserverpb.HashKVRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
+import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.SnapshotMeta;
@@ -129,6 +130,16 @@ public final class Store implements StateMachine, Reader {
       meter.range();
     }
     return outcome;
+  }
+
+  @Override
+  public Outcome txn(TxnRequest request) {
+    return use(
+        state -> {
+          try (var source = DatabaseSource.ranges(state.database())) {
+            return ReadOnlyTxn.run(source, request, meter);
+          }
+        });
   }
 
   @Override

@@ -1,8 +1,6 @@
 package dev.kelvin.store;
 
-import com.google.protobuf.ByteString;
 import dev.kelvin.error.ApiError;
-import dev.kelvin.proto.etcdserverpb.Compare;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
@@ -45,7 +43,7 @@ final class Txn {
   }
 
   private void decide(TxnRequest request) {
-    boolean succeeded = request.getCompareList().stream().allMatch(this::holds);
+    boolean succeeded = new Compares(applier.state(), Long.MAX_VALUE).hold(request);
     path.add(succeeded);
     for (var op : branch(request, succeeded)) {
       if (op.hasRequestTxn()) {
@@ -58,7 +56,7 @@ final class Txn {
     for (var op : branch(request, decisions.remove())) {
       var error =
           switch (op.getRequestCase()) {
-            case REQUEST_RANGE -> checkRange(op.getRequestRange());
+            case REQUEST_RANGE -> checkRange(applier.state(), op.getRequestRange());
             case REQUEST_PUT -> applier.checkPut(op.getRequestPut());
             case REQUEST_TXN -> check(op.getRequestTxn(), decisions);
             case REQUEST_DELETE_RANGE -> {
@@ -74,13 +72,14 @@ final class Txn {
     return null;
   }
 
-  private ApiError checkRange(RangeRequest request) {
+  /** Returns why a transaction cannot read a range, or null if it can. */
+  static ApiError checkRange(Source state, RangeRequest request) {
     long revision = request.getRevision();
     // As in etcd, a negative revision in a transaction is before every compaction. In a plain range
     // it stands for the current revision.
-    return revision < 0 && revision < applier.state().compact()
+    return revision < 0 && revision < state.compact()
         ? ApiError.COMPACTED
-        : Ranges.refusal(applier.state(), revision);
+        : Ranges.refusal(state, revision);
   }
 
   /** As in etcd, a nested transaction has an empty header. */
@@ -124,53 +123,7 @@ final class Txn {
     return response;
   }
 
-  private static List<RequestOp> branch(TxnRequest request, boolean succeeded) {
+  static List<RequestOp> branch(TxnRequest request, boolean succeeded) {
     return succeeded ? request.getSuccessList() : request.getFailureList();
-  }
-
-  private boolean holds(Compare compare) {
-    var state = applier.state();
-    if (Ranges.single(compare.getRangeEnd())) {
-      var version = state.current(compare.getKey());
-      return version == null ? holdsForAbsent(compare) : holds(compare, version);
-    }
-    boolean any = false;
-    try (var scan =
-        state.scan(compare.getKey(), Ranges.end(compare.getRangeEnd()), Long.MAX_VALUE)) {
-      while (scan.next()) {
-        any = true;
-        if (!holds(compare, scan.version())) {
-          return false;
-        }
-      }
-    }
-    return any || holdsForAbsent(compare);
-  }
-
-  /** Compares a key that does not exist: no compare of its value holds, and its numbers are 0. */
-  private boolean holdsForAbsent(Compare compare) {
-    return compare.getTarget() != Compare.CompareTarget.VALUE
-        && holds(compare, new Version(0, 0, 0, 0, 0, ByteString.EMPTY));
-  }
-
-  private boolean holds(Compare compare, Version version) {
-    int order =
-        switch (compare.getTarget()) {
-          case VALUE ->
-              ByteString.unsignedLexicographicalComparator()
-                  .compare(applier.state().withValue(version).value(), compare.getValue());
-          case CREATE -> Long.compare(version.create(), compare.getCreateRevision());
-          case MOD -> Long.compare(version.mod(), compare.getModRevision());
-          case VERSION -> Long.compare(version.version(), compare.getVersion());
-          case LEASE -> Long.compare(version.lease(), compare.getLease());
-          case UNRECOGNIZED -> 0;
-        };
-    return switch (compare.getResult()) {
-      case EQUAL -> order == 0;
-      case NOT_EQUAL -> order != 0;
-      case GREATER -> order > 0;
-      case LESS -> order < 0;
-      case UNRECOGNIZED -> true;
-    };
   }
 }

@@ -19,6 +19,7 @@ import dev.kelvin.proto.etcdserverpb.LeaseLeasesResponse;
 import dev.kelvin.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
+import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.store.Outcome;
 import java.time.Duration;
 import java.util.List;
@@ -132,6 +133,26 @@ class AccessTest {
     node.store.cold = true;
     node.store.reading = () -> node.store.auth = Users.after(auth, Users.revoke("ann", "letters"));
     assertEquals(ApiError.PERMISSION_DENIED, get("ann", "b").answer());
+  }
+
+  @Test
+  void aTransactionThatOnlyScansIsCheckedLikeARange() {
+    assertInstanceOf(Outcome.Done.class, scan("ann", "b", "b0").answer());
+    assertEquals(1, node.replica.barriers);
+    assertEquals(ApiError.PERMISSION_DENIED, scan("ann", "b", "z").answer());
+    assertEquals(0, node.replica.proposals.get());
+
+    node.store.reading = () -> node.store.auth = Users.after(auth, Users.revoke("ann", "letters"));
+    assertEquals(ApiError.PERMISSION_DENIED, scan("ann", "b", "b0").answer());
+  }
+
+  private RecordedExchange scan(String user, String key, String end) {
+    var range = RangeRequest.newBuilder().setKey(bytes(key)).setRangeEnd(bytes(end));
+    var request = TxnRequest.newBuilder();
+    request.addSuccessBuilder().setRequestRange(range.setCountOnly(true));
+    var exchange = as(user);
+    requests.txn(request.build(), request.build().toByteArray(), exchange);
+    return exchange;
   }
 
   @Test

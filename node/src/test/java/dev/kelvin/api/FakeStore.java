@@ -22,6 +22,7 @@ import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
+import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.etcdserverpb.TxnResponse;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.proto.users.AuthCommand;
@@ -164,6 +165,12 @@ public final class FakeStore implements Reader {
     if (broken) {
       throw new IllegalStateException("broken by the test");
     }
+  }
+
+  @Override
+  public Outcome txn(TxnRequest request) {
+    reading.run();
+    return new Outcome.Done(TxnResponse.newBuilder().setHeader(at(revision.get())).build());
   }
 
   @Override

@@ -13,6 +13,7 @@ import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Supplier;
 
 /** Requests on few, nasty keys: prefixes of one another, zero bytes, high bytes. */
 public final class RandomRequests {
@@ -123,16 +124,24 @@ public final class RandomRequests {
     return request.build();
   }
 
+  TxnRequest readOnlyTxn(long revision) {
+    return txn(revision, () -> RequestOp.newBuilder().setRequestRange(range(revision)));
+  }
+
   private TxnRequest txn(long revision, int depth) {
+    return txn(revision, () -> op(revision, depth));
+  }
+
+  private TxnRequest txn(long revision, Supplier<RequestOp.Builder> op) {
     var txn = TxnRequest.newBuilder();
     for (int i = random.nextInt(3); i > 0; i--) {
       txn.addCompare(compare(revision));
     }
     for (int i = random.nextInt(4); i > 0; i--) {
-      txn.addSuccess(op(revision, depth));
+      txn.addSuccess(op.get());
     }
     for (int i = random.nextInt(3); i > 0; i--) {
-      txn.addFailure(op(revision, depth));
+      txn.addFailure(op.get());
     }
     return txn.build();
   }

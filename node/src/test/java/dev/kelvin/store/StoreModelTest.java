@@ -55,6 +55,8 @@ class StoreModelTest {
           var quick = store.range(range, true);
           assertTrue(quick == null || quick.equals(model.range(range)));
         }
+        var reading = requests.readOnlyTxn(model.revision());
+        assertEquals(model.run(reading), store.txn(reading), reading::toString);
         var listed = requests.range(model.revision());
         assertEquals(
             model.range(listed), StreamedRangeTest.read(store, listed, 40), listed::toString);

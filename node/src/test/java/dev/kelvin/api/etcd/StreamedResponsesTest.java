@@ -183,7 +183,10 @@ class StreamedResponsesTest {
   @Test
   void aWriteThatReadsTooMuchIsRefusedBeforeItHasAnEffect() {
     var list = RequestOp.newBuilder().setRequestRange(all()).build();
-    var txn = TxnRequest.newBuilder().addSuccess(list).build();
+    var reading = TxnRequest.newBuilder().addSuccess(list).build();
+    assertRefused(() -> stub().txn(reading));
+    var put = RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(key(1)));
+    var txn = reading.toBuilder().addSuccess(put).build();
     assertRefused(() -> stub().txn(txn));
     var delete =
         DeleteRangeRequest.newBuilder()
