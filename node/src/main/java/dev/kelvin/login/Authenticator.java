@@ -124,10 +124,18 @@ public final class Authenticator implements AutoCloseable {
     }
   }
 
-  /** Makes a token for a user who has logged in, as {@link TokenIssuer} describes it. */
-  public void token(Caller.LoggedIn user, AuthState state, Receiver<String> then) {
-    long revision = state.revision();
-    issuer.add(user.user(), () -> tokens.issue(user, revision), then);
+  /**
+   * Makes a token for a user who has logged in, as {@link TokenIssuer} describes it.
+   *
+   * @param auth returns the current users
+   */
+  public void token(Supplier<AuthState> auth, Caller.LoggedIn user, Receiver<String> then) {
+    issuer.add(user.user(), () -> issue(user, auth.get()), then);
+  }
+
+  /** If the password has changed since its check, the token is outdated from the beginning. */
+  private String issue(Caller.LoggedIn user, AuthState state) {
+    return tokens.issue(user, isCurrent(user, state) ? state.revision() : user.revision());
   }
 
   /** Whether nobody can have a password because of its length. */

@@ -159,7 +159,7 @@ class AccessTest {
   void aStreamEndsWithThePasswordOfItsUser() throws Exception {
     var token = new Received<String>();
     Handlers.AUTHENTICATOR.token(
-        new Caller.LoggedIn("ann", bytes("hash of ann"), auth.revision()), auth, token);
+        () -> auth, new Caller.LoggedIn("ann", bytes("hash of ann"), auth.revision()), token);
     var access = requests.access();
     var client = access.ofStream(new Caller.Token((String) token.await()));
     var range = RangeRequest.newBuilder().setKey(bytes("a")).build();

@@ -8,6 +8,8 @@ import dev.kelvin.auth.AuthState;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.auth.Users;
 import dev.kelvin.error.ApiError;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class AuthenticatorTest {
   private static final LoginSettings QUICK = new LoginSettings(null, Duration.ofMinutes(5), 4);
@@ -64,7 +67,7 @@ class AuthenticatorTest {
 
   private Received<String> askForToken(Caller.LoggedIn user) {
     var token = new Received<String>();
-    node.token(user, state, token);
+    node.token(() -> state, user, token);
     return token;
   }
 
@@ -91,6 +94,26 @@ class AuthenticatorTest {
     }
     assertEquals(ApiError.WRONG_PASSWORD, result("root", "secret"));
     assertTrue(result("root", "other") instanceof Caller.LoggedIn);
+  }
+
+  @Test
+  void aJwtIsOutdatedIfThePasswordHasChangedSinceItsCheck(@TempDir Path dir) throws Exception {
+    var secret = Files.writeString(dir.resolve("secret"), "s".repeat(32));
+    var jwt = new JwtSettings("HS256", null, secret, Duration.ofMinutes(5));
+    try (var signer = new Authenticator(new LoginSettings(jwt, jwt.ttl(), 4))) {
+      var user = (Caller.LoggedIn) result("root", "secret");
+      state = Users.after(state, Users.addRole("numbers"));
+      assertEquals(root(), holderOfNewToken(signer, user));
+
+      state = Users.after(state, Users.changePassword("root", hash("other")));
+      assertTrue(holderOfNewToken(signer, user).revision() < state.revision());
+    }
+  }
+
+  private Principal holderOfNewToken(Authenticator signer, Caller.LoggedIn user) throws Exception {
+    var token = new Received<String>();
+    signer.token(() -> state, user, token);
+    return signer.identify(new Caller.Token((String) token.await()), state);
   }
 
   @Test

@@ -274,8 +274,8 @@ final class AuthService {
 
   private void issueToken(Caller.LoggedIn user, Exchange exchange) {
     authenticator.token(
+        access::state,
         user,
-        access.state(),
         then(
             exchange,
             token -> {
