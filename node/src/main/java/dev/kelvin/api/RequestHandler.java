@@ -50,6 +50,7 @@ public final class RequestHandler {
   private final SpaceQuota quota;
   private final RangeReads ranges;
   private final Access access;
+  private final RequestMemory reads;
 
   /** Memory for requests that this node would refuse if it had the latest rights already. */
   private final MemoryBudget doubtful;
@@ -65,6 +66,7 @@ public final class RequestHandler {
     this.pool = pool;
     access = new Access(node, authenticator);
     doubtful = new MemoryBudget(DOUBTFUL_REQUESTS * (long) limits.maxRequestBytes());
+    reads = new RequestMemory(answers.bytes());
     quota = new SpaceQuota(node, limits.quotaBytes(), System::nanoTime);
     ranges = new RangeReads(node, pool, answers, limits.maxRequestBytes());
   }
@@ -88,7 +90,7 @@ public final class RequestHandler {
       action.run();
       return;
     }
-    int bytes = request.getSerializedSize();
+    int bytes = RequestMemory.size(request);
     if (!doubtful.take(bytes)) {
       exchange.refuse(ApiError.TOO_MANY_REQUESTS);
       return;
@@ -146,7 +148,8 @@ public final class RequestHandler {
     } else if (serializable) {
       checkedRead(request, exchange, action);
     } else {
-      barrier(exchange, () -> checkedRead(request, exchange, action));
+      reads.hold(
+          request, exchange, held -> barrier(held, () -> checkedRead(request, held, action)));
     }
   }
 
@@ -241,19 +244,24 @@ public final class RequestHandler {
     WriteResponseSizes.Answer answer =
         (measure, most) -> WriteResponseSizes.length(measure, request, most);
     if (refusal(exchange, fault, payload) == null && ReadOnlyTxn.onlyScans(request)) {
-      Runnable read = () -> barrier(exchange, () -> scan(request, exchange));
-      require(request, exchange, () -> reserve(payload.length, exchange, answer, read));
+      require(
+          request,
+          exchange,
+          () -> reads.hold(request, exchange, held -> scan(request, answer, held)));
     } else {
       long cost = quota.on() ? SpaceQuota.cost(request) : 0;
       proposeReading(CommandKind.TXN, request, payload, fault, cost, exchange, answer);
     }
   }
 
-  private void scan(TxnRequest request, Exchange exchange) {
-    checkedRead(
+  private void scan(TxnRequest request, WriteResponseSizes.Answer answer, Exchange exchange) {
+    Consumer<Exchange> read =
+        checked -> inPool(pool::offerLong, checked, reader -> reader.txn(request));
+    reserve(
         request,
         exchange,
-        checked -> inPool(pool::offerLong, checked, reader -> reader.txn(request)));
+        answer,
+        () -> barrier(exchange, () -> checkedRead(request, exchange, read)));
   }
 
   /**
@@ -271,14 +279,15 @@ public final class RequestHandler {
     boolean admitted = fault == null && admit(exchange, false) == null;
     Runnable write = () -> propose(kind, request, payload, fault, cost, exchange);
     if (admitted) {
-      require(request, exchange, () -> reserve(payload.length, exchange, answer, write));
+      require(request, exchange, () -> reserve(request, exchange, answer, write));
     } else {
       write.run();
     }
   }
 
   private void reserve(
-      int waiting, Exchange exchange, WriteResponseSizes.Answer answer, Runnable write) {
+      MessageLite request, Exchange exchange, WriteResponseSizes.Answer answer, Runnable write) {
+    int waiting = RequestMemory.size(request);
     var member = node.member();
     if (member.isEmpty()) {
       write.run();

@@ -1,0 +1,104 @@
+package dev.kelvin.api;
+
+import com.google.protobuf.MessageLite;
+import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.etcdserverpb.RequestOp;
+import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import dev.kelvin.store.Outcome;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/**
+ * Limits the memory of decoded requests that are not answered yet. The queues in which they wait
+ * only limit their number.
+ */
+final class RequestMemory {
+  /** Approximate size of the objects for a compare or an operation, and for its response. */
+  private static final int PART_BYTES = 256;
+
+  /** A request of up to this size takes nothing from the budget. */
+  private static final int FREE_BYTES = 1024;
+
+  /** Larger requests count as this size, so that each can be served if it is the only one. */
+  private static final int MAX_BYTES = 4 << 20;
+
+  private final MemoryBudget budget;
+
+  /**
+   * @param most bytes
+   */
+  RequestMemory(long most) {
+    budget = new MemoryBudget(Math.max(most, MAX_BYTES));
+  }
+
+  /** Approximate size of a decoded request. That of a transaction is many times its bytes. */
+  static int size(MessageLite request) {
+    long parts = request instanceof TxnRequest txn ? parts(txn) : 0;
+    return Math.clamp(request.getSerializedSize() + parts * PART_BYTES, 0, MAX_BYTES);
+  }
+
+  private static long parts(TxnRequest txn) {
+    return txn.getCompareCount() + parts(txn.getSuccessList()) + parts(txn.getFailureList());
+  }
+
+  private static long parts(List<RequestOp> ops) {
+    long parts = ops.size();
+    for (var op : ops) {
+      parts += op.hasRequestTxn() ? parts(op.getRequestTxn()) : 0;
+    }
+    return parts;
+  }
+
+  /** Runs an action that answers the request, or refuses the request if there is no memory. */
+  void hold(MessageLite request, Exchange exchange, Consumer<Exchange> action) {
+    int bytes = size(request);
+    if (bytes <= FREE_BYTES) {
+      action.accept(exchange);
+    } else if (budget.take(bytes)) {
+      action.accept(new Held(exchange, budget, new AtomicLong(bytes)));
+    } else {
+      exchange.refuse(ApiError.TOO_MANY_REQUESTS);
+    }
+  }
+
+  private record Held(Exchange exchange, MemoryBudget budget, AtomicLong bytes)
+      implements ForwardingExchange {
+    private void giveBack() {
+      budget.giveBack(bytes.getAndSet(0));
+    }
+
+    /** A queue that finds the client gone drops the request without an answer. */
+    @Override
+    public boolean gone() {
+      boolean gone = exchange.gone();
+      if (gone) {
+        giveBack();
+      }
+      return gone;
+    }
+
+    @Override
+    public void done(Outcome outcome) {
+      giveBack();
+      exchange.done(outcome);
+    }
+
+    @Override
+    public void done(StreamedResponse answer) {
+      giveBack();
+      exchange.done(answer);
+    }
+
+    @Override
+    public void refuse(ApiError error) {
+      giveBack();
+      exchange.refuse(error);
+    }
+
+    @Override
+    public boolean takesPieces() {
+      return exchange.takesPieces();
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package dev.kelvin.api;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.etcdserverpb.RangeRequest;
+import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import dev.kelvin.replica.Replica;
+import dev.kelvin.store.Outcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Reads that wait for the leader cannot fill the heap. */
+class RequestMemoryTest {
+  private static final int BUDGET = 8 << 20;
+
+  private final FakeNode node = new FakeNode();
+  private final ReadPool pool = new ReadPool(1, 1024);
+  private final RequestHandler requests =
+      Handlers.of(
+          node, new Limits(1 << 20, 128), pool, new ResponseLimits(BUDGET, Duration.ofSeconds(20)));
+
+  RequestMemoryTest() {
+    node.replica.holdBack = true;
+  }
+
+  @AfterEach
+  void close() {
+    pool.close();
+  }
+
+  private RecordedExchange get(int keyBytes) {
+    var key = ByteString.copyFromUtf8("k".repeat(keyBytes));
+    var exchange = new RecordedExchange(false);
+    requests.range(RangeRequest.newBuilder().setKey(key).build(), exchange);
+    return exchange;
+  }
+
+  /** Has 1.5 kB as bytes, and twenty times as much as objects. */
+  private RecordedExchange scan() {
+    var range =
+        RangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("a"))
+            .setRangeEnd(ByteString.copyFromUtf8("b"))
+            .setCountOnly(true);
+    var txn = TxnRequest.newBuilder();
+    for (int i = 0; i < 128; i++) {
+      txn.addSuccessBuilder().setRequestRange(range);
+    }
+    var exchange = new RecordedExchange(false);
+    requests.txn(txn.build(), txn.build().toByteArray(), exchange);
+    return exchange;
+  }
+
+  /** Makes requests until one is refused, and returns the others. */
+  private static List<RecordedExchange> fill(Supplier<RecordedExchange> request, int bytesEach) {
+    var waiting = new ArrayList<RecordedExchange>();
+    var next = request.get();
+    while (next.answers().isEmpty()) {
+      waiting.add(next);
+      assertTrue(waiting.size() <= BUDGET / bytesEach, "too many requests wait");
+      next = request.get();
+    }
+    assertEquals(ApiError.TOO_MANY_REQUESTS, next.answer());
+    return waiting;
+  }
+
+  @Test
+  void longKeysAreLimitedAndShortOnesStillServed() {
+    var waiting = fill(() -> get(15_000), 15_000);
+    var small = get(100);
+    node.replica.release();
+    assertInstanceOf(Outcome.Done.class, small.answer());
+    waiting.forEach(exchange -> assertInstanceOf(Outcome.Done.class, exchange.answer()));
+    assertEquals(waiting.size(), fill(() -> get(15_000), 15_000).size());
+  }
+
+  @Test
+  void transactionsThatFailGiveTheirMemoryBack() {
+    var waiting = fill(this::scan, 30_000);
+    node.replica.failure = Replica.Failure.TIMEOUT;
+    node.replica.release();
+    waiting.forEach(exchange -> assertEquals(ApiError.TIMEOUT, exchange.answer()));
+    assertEquals(waiting.size(), fill(this::scan, 30_000).size());
+  }
+
+  @Test
+  void transactionsWhoseClientsAreGoneGiveTheirMemoryBack() {
+    var waiting = fill(this::scan, 30_000);
+    node.replica.release();
+    for (var exchange : waiting) {
+      exchange.gone = true;
+      exchange.runDue();
+    }
+    var drained = new Semaphore(0);
+    assertTrue(pool.offerLong(drained::release));
+    drained.acquireUninterruptibly();
+    // The pool's other thread may still have one of them.
+    assertTrue(fill(this::scan, 30_000).size() >= waiting.size() - 1);
+  }
+}
