@@ -29,6 +29,9 @@ public final class TlsFailure {
         || said.contains("fatal alert: bad_certificate")) {
       return "the other side wants a certificate that it trusts";
     }
+    if (said.contains("fatal alert: certificate_expired")) {
+      return "the other side says that the certificate has expired or is not valid yet";
+    }
     if (said.contains("fatal alert: certificate_unknown")
         || said.contains("fatal alert: unknown_ca")) {
       return "the other side does not trust the certificate";

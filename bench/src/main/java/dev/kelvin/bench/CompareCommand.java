@@ -24,7 +24,10 @@ final class CompareCommand {
       """
       Clients and nodes use TLS, and show certificates to each other. Everything else is as \
       above, unless the command has other options. With its default options, etcd serves gRPC \
-      with TLS through Go's HTTP server, and without TLS directly.""";
+      with TLS through Go's HTTP server, and without TLS directly.
+
+      Kelvin uses the JDK's TLS. BoringSSL (`netty-tcnative`) takes as much CPU for puts, for \
+      short reads and for values of 100 kB, and would be a second native library.""";
 
   static final Command<Bench.Action> COMMAND =
       Command.<Bench.Action>of(

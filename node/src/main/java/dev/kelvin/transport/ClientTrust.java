@@ -29,7 +29,12 @@ final class ClientTrust extends ForwardingTrust {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    super.checkClientTrusted(chain, type, engine);
+    try {
+      super.checkClientTrusted(chain, type, engine);
+    } catch (CertificateException refusal) {
+      RefusalAlerts.send(engine, refusal);
+      throw refusal;
+    }
     check(chain);
     if (rules.sameAddress()) {
       ClientAddress.check(chain[0], engine.getPeerHost());

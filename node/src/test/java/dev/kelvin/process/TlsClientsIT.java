@@ -27,12 +27,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** etcd's clients at a node that takes only those with a valid certificate. */
 @Tag("beside-others")
@@ -115,6 +118,17 @@ class TlsClientsIT {
           // With etcd, it says the same.
           assertTrue(said.contains("Error: context deadline exceeded"), what + ": " + said);
         });
+  }
+
+  /** Go's clients print these as "unknown certificate authority" and "expired certificate". */
+  @ParameterizedTest
+  @CsvSource({"one of another CA, unknown_ca", "an expired one, certificate_expired"})
+  void aClientGetsTheAlertThatEtcdSends(String shown, String alert) throws Exception {
+    var sockets = ca.client(REFUSED.get(shown).orElseThrow()).context().getSocketFactory();
+    try (var socket = sockets.createSocket(node.place.host(), node.place.clientPort())) {
+      var refusal = assertThrows(SSLException.class, () -> socket.getInputStream().read());
+      assertTrue(refusal.getMessage().endsWith("fatal alert: " + alert), refusal.getMessage());
+    }
   }
 
   @Test
