@@ -118,7 +118,7 @@ public final class LeaseRequests {
             if (known.seconds() >= 0 && request.getKeys()) {
               withKeys(request.getID(), known, exchange);
             } else {
-              requests.read(exchange, reader -> answer(request.getID(), known, reader));
+              requests.store().read(exchange, reader -> answer(request.getID(), known, reader));
             }
           }
 
@@ -150,7 +150,9 @@ public final class LeaseRequests {
                 reader -> reader.leaseKeysLength(lease),
                 exchange,
                 () ->
-                    requests.inPool(exchange, reader -> withKeys(lease, known, exchange, reader))));
+                    requests
+                        .store()
+                        .inPool(exchange, reader -> withKeys(lease, known, exchange, reader))));
   }
 
   private Outcome withKeys(long lease, LeaseQuery.Times known, Exchange exchange, Reader reader) {
@@ -181,9 +183,11 @@ public final class LeaseRequests {
           } else {
             var lease = List.of(request.getID());
             // The lease would end if the reads of others kept it from being renewed.
-            requests.alwaysInPool(
-                passing(exchange, action),
-                reader -> check(lease, rights.writable(), rights.denial(), reader));
+            requests
+                .store()
+                .alwaysInPool(
+                    passing(exchange, action),
+                    reader -> check(lease, rights.writable(), rights.denial(), reader));
           }
         });
   }
@@ -198,12 +202,14 @@ public final class LeaseRequests {
           if (rights.readable() == KeyRanges.ALL) {
             reserveList(exchange);
           } else {
-            requests.wholeInPool(
-                passing(exchange, () -> reserveList(exchange)),
-                reader -> {
-                  var leases = reader.leases().stream().map(Lease::id).toList();
-                  return check(leases, rights.readable(), rights.denial(), reader);
-                });
+            requests
+                .store()
+                .wholeInPool(
+                    passing(exchange, () -> reserveList(exchange)),
+                    reader -> {
+                      var leases = reader.leases().stream().map(Lease::id).toList();
+                      return check(leases, rights.readable(), rights.denial(), reader);
+                    });
           }
         });
   }

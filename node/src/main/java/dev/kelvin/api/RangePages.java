@@ -113,7 +113,7 @@ public final class RangePages {
             audience.executor(), caller, RangeResponse.class, this::answered, audience::end);
     // The response also counts the keys beyond the limit.
     boolean counts = request.getCountOnly() || request.getLimit() > 0;
-    requests.partInPool(begun > 0, counts, part, this::read);
+    requests.store().partInPool(begun > 0, counts, part, this::read);
   }
 
   /** Ends the range. The audience gets no more parts. */

@@ -114,7 +114,7 @@ final class RangeReads {
           } catch (RuntimeException e) {
             // Without an answer, the client would wait forever.
             unsent.giveBack(held);
-            refuse(exchange, RequestHandler.failure(node, e));
+            refuse(exchange, StoreReads.failure(node, e));
           }
         };
     if (!(held > 0 ? pool.resume(read) : pool.offer(read))) {
@@ -161,7 +161,7 @@ final class RangeReads {
                 var reader = node.member().orElseThrow().reader();
                 reserve(length.applyAsLong(reader, maxWriteAnswer()), waiting, exchange, write);
               } catch (RuntimeException e) {
-                refuse(exchange, RequestHandler.failure(node, e));
+                refuse(exchange, StoreReads.failure(node, e));
               }
             });
     if (!taken) {
@@ -211,7 +211,7 @@ final class RangeReads {
     if (held > 0) {
       exchange.whenLeft(patience, () -> unsent.giveBack(held));
     }
-    RequestHandler.answer(exchange, outcome);
+    Answers.give(exchange, outcome);
   }
 
   private static void refuse(Exchange exchange, ApiError error) {

@@ -1,10 +1,8 @@
 package dev.kelvin.api;
 
 import com.google.protobuf.MessageLite;
-import dev.kelvin.auth.Principal;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Authenticator;
-import dev.kelvin.membership.NodeState;
 import dev.kelvin.proto.etcdserverpb.AlarmRequest;
 import dev.kelvin.proto.etcdserverpb.AlarmResponse;
 import dev.kelvin.proto.etcdserverpb.AlarmType;
@@ -26,9 +24,7 @@ import dev.kelvin.store.ReadOnlyTxn;
 import dev.kelvin.store.Reader;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
-import org.jboss.logging.Logger;
 
 /**
  * Checks decoded requests and the rights of their clients, and passes them to the replica or
@@ -36,17 +32,13 @@ import org.jboss.logging.Logger;
  * not block.
  */
 public final class RequestHandler {
-  private static final Logger LOG = Logger.getLogger(RequestHandler.class);
-
-  /** Of a request whose client was identified before users or roles changed. */
-  private static final Outcome OUTDATED = new Outcome.Failed(ApiError.OLD_AUTH_REVISION);
-
   /** Number of the largest requests that can wait until this node knows the latest rights. */
   private static final int DOUBTFUL_REQUESTS = 32;
 
   private final Node node;
   private final Limits limits;
-  private final ReadPool pool;
+  private final StoreReads store;
+  private final Proposals proposals;
   private final SpaceQuota quota;
   private final RangeReads ranges;
   private final Access access;
@@ -63,11 +55,12 @@ public final class RequestHandler {
       Authenticator authenticator) {
     this.node = node;
     this.limits = limits;
-    this.pool = pool;
+    store = new StoreReads(node, pool);
     access = new Access(node, authenticator);
     doubtful = new MemoryBudget(DOUBTFUL_REQUESTS * (long) limits.maxRequestBytes());
     reads = new RequestMemory(answers.bytes());
     quota = new SpaceQuota(node, limits.quotaBytes(), System::nanoTime);
+    proposals = new Proposals(node, access, quota);
     ranges = new RangeReads(node, pool, answers, limits.maxRequestBytes());
   }
 
@@ -79,6 +72,11 @@ public final class RequestHandler {
   /** Tells what clients may do. */
   public Access access() {
     return access;
+  }
+
+  /** For requests that were admitted already. */
+  StoreReads store() {
+    return store;
   }
 
   /**
@@ -107,7 +105,7 @@ public final class RequestHandler {
             }),
         () -> {
           doubtful.giveBack(bytes);
-          guarded(exchange, () -> runIfAllowed(request, exchange, action));
+          Answers.guarded(exchange, () -> runIfAllowed(request, exchange, action));
         });
   }
 
@@ -255,8 +253,7 @@ public final class RequestHandler {
   }
 
   private void scan(TxnRequest request, WriteResponseSizes.Answer answer, Exchange exchange) {
-    Consumer<Exchange> read =
-        checked -> inPool(pool::offerLong, checked, reader -> reader.txn(request));
+    Consumer<Exchange> read = checked -> store.longInPool(checked, reader -> reader.txn(request));
     reserve(
         request,
         exchange,
@@ -317,7 +314,8 @@ public final class RequestHandler {
    */
   public void alarm(AlarmRequest request, byte[] payload, Exchange exchange) {
     if (request.getAction() == AlarmRequest.AlarmAction.GET) {
-      linearizable(request, exchange, () -> read(exchange, reader -> alarms(request, reader)));
+      linearizable(
+          request, exchange, () -> store.read(exchange, reader -> alarms(request, reader)));
     } else {
       requireRoot(
           request, exchange, () -> propose(CommandKind.ALARM, request, payload, null, exchange));
@@ -350,7 +348,7 @@ public final class RequestHandler {
     if (error != null) {
       exchange.refuse(error);
     } else {
-      require(request, exchange, () -> wholeInPool(exchange, work));
+      require(request, exchange, () -> store.wholeInPool(exchange, work));
     }
   }
 
@@ -431,9 +429,9 @@ public final class RequestHandler {
     if (error != null) {
       exchange.refuse(error);
     } else if (access.isOn()) {
-      require(request, exchange, () -> submitFor(client(exchange), kind, payload, cost, exchange));
+      require(request, exchange, () -> proposals.submitForUser(kind, payload, cost, exchange));
     } else {
-      submit(kind, Principal.NOBODY, payload, cost, exchange, outcome -> answer(exchange, outcome));
+      proposals.submit(kind, payload, cost, exchange);
     }
   }
 
@@ -444,80 +442,6 @@ public final class RequestHandler {
       error = fault;
     }
     return error == null && payload.length > limits.maxRequestBytes() ? ApiError.TOO_LARGE : error;
-  }
-
-  private Principal client(Exchange exchange) {
-    return access.rights(exchange.caller()).client();
-  }
-
-  /**
-   * Submits a request of a user. If users or roles change before it is applied, the cluster refuses
-   * it. This node then identifies the client again, and submits the request again if that succeeds.
-   */
-  private void submitFor(
-      Principal client, CommandKind kind, byte[] payload, long cost, Exchange exchange) {
-    submit(
-        kind,
-        client,
-        payload,
-        cost,
-        exchange,
-        outcome -> {
-          var now = OUTDATED.equals(outcome) ? client(exchange) : client;
-          if (now.revision() > client.revision()) {
-            submitFor(now, kind, payload, cost, exchange);
-          } else {
-            answer(exchange, outcome);
-          }
-        });
-  }
-
-  private void submit(
-      CommandKind kind,
-      Principal client,
-      byte[] payload,
-      long cost,
-      Exchange exchange,
-      Consumer<Outcome> then) {
-    var member = node.member();
-    if (member.isEmpty()) {
-      exchange.refuse(ApiError.STOPPED);
-      return;
-    }
-    var replica = member.get().replica();
-    if (!quota.takes(cost)) {
-      quota.refuse(exchange, replica);
-      return;
-    }
-    replica.propose(
-        kind,
-        client,
-        payload,
-        exchange.executor(),
-        new Replica.Completion() {
-          @Override
-          public void done(Outcome outcome) {
-            guarded(exchange, () -> then.accept(outcome));
-          }
-
-          @Override
-          public void failed(Replica.Failure failure) {
-            exchange.refuse(failure.error());
-          }
-        });
-  }
-
-  /**
-   * Runs an action, and refuses the request if the action throws. Otherwise the exception would
-   * also lose the other responses that are due in the same task.
-   */
-  private static void guarded(Exchange exchange, Runnable action) {
-    try {
-      action.run();
-    } catch (RuntimeException | OutOfMemoryError e) {
-      LOG.error("A request failed", e);
-      exchange.refuse(ApiError.INTERNAL_ERROR);
-    }
   }
 
   /** As {@link #linearizable}, for a request that was admitted already, whoever makes it. */
@@ -533,7 +457,7 @@ public final class RequestHandler {
         new Replica.Barrier() {
           @Override
           public void reached() {
-            guarded(exchange, action);
+            Answers.guarded(exchange, action);
           }
 
           @Override
@@ -543,95 +467,8 @@ public final class RequestHandler {
         });
   }
 
-  /** Answers at once, from memory. */
-  void read(Exchange exchange, Function<Reader, Outcome> work) {
-    var member = node.member();
-    if (member.isEmpty()) {
-      exchange.refuse(ApiError.STOPPED);
-    } else {
-      answer(exchange, work.apply(member.get().reader()));
-    }
-  }
-
   /** As {@link RangeReads#reserve}. */
   void reserve(ToLongFunction<Reader> length, Exchange exchange, Runnable then) {
     ranges.reserve((reader, _) -> length.applyAsLong(reader), 0, exchange, then);
-  }
-
-  /** Answers on a thread of the pool, from the disk. */
-  void inPool(Exchange exchange, Function<Reader, Outcome> work) {
-    inPool(pool::offer, exchange, work);
-  }
-
-  /** As {@link #inPool(Exchange, Function)}, for a read that a full queue must not refuse. */
-  void alwaysInPool(Exchange exchange, Function<Reader, Outcome> work) {
-    inPool(pool::resume, exchange, work);
-  }
-
-  /** As {@link #inPool(Exchange, Function)}, for a read of the whole store. */
-  void wholeInPool(Exchange exchange, Function<Reader, Outcome> work) {
-    inPool(pool::offerWhole, exchange, work);
-  }
-
-  /**
-   * As {@link #inPool(Exchange, Function)}, for a part of a range.
-   *
-   * @param further whether the client got a part before; a full queue then does not refuse this one
-   * @param counts whether the keys after the part are counted, too, which can take long
-   */
-  void partInPool(
-      boolean further, boolean counts, Exchange exchange, Function<Reader, Outcome> work) {
-    if (counts) {
-      inPool(further ? pool::resumeLong : pool::offerLong, exchange, work);
-    } else {
-      inPool(further ? pool::resume : pool::offer, exchange, work);
-    }
-  }
-
-  private void inPool(
-      Predicate<Runnable> threads, Exchange exchange, Function<Reader, Outcome> work) {
-    boolean taken =
-        threads.test(
-            () -> {
-              if (exchange.gone()) {
-                // Other requests wait for this thread, and a hash can take minutes.
-                return;
-              }
-              var outcome = carryOut(work);
-              exchange.executor().execute(() -> answer(exchange, outcome));
-            });
-    if (!taken) {
-      exchange.refuse(ApiError.TOO_MANY_REQUESTS);
-    }
-  }
-
-  /** Turns an exception into an error, because the client would otherwise wait forever. */
-  private Outcome carryOut(Function<Reader, Outcome> work) {
-    try {
-      return work.apply(node.member().orElseThrow().reader());
-    } catch (RuntimeException e) {
-      return new Outcome.Failed(failure(node, e));
-    }
-  }
-
-  /**
-   * Returns the error for a client whose read threw an exception. Logs the exception, unless the
-   * member has stopped and its store is closed.
-   */
-  static ApiError failure(Node node, RuntimeException e) {
-    var state = node.state();
-    if (state != NodeState.VOTER && state != NodeState.LEARNER) {
-      return ApiError.STOPPED;
-    }
-    LOG.error("A read failed", e);
-    return ApiError.INTERNAL_ERROR;
-  }
-
-  static void answer(Exchange exchange, Outcome outcome) {
-    if (outcome instanceof Outcome.Failed failed) {
-      exchange.refuse(failed.error());
-    } else {
-      exchange.done(outcome);
-    }
   }
 }

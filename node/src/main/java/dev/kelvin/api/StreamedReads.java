@@ -99,7 +99,7 @@ final class StreamedReads {
       } catch (StreamedRange.GoneException e) {
         fail(ApiError.STOPPED);
       } catch (RuntimeException e) {
-        fail(RequestHandler.failure(node, e));
+        fail(StoreReads.failure(node, e));
       }
     }
 
