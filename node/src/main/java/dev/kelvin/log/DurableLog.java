@@ -69,7 +69,7 @@ public final class DurableLog implements EntrySource, AutoCloseable {
       files.clean();
       SegmentHeader header =
           new SegmentHeader(1, true, baseIndex, baseTerm, hardState, 0, files.salt());
-      Segment segment = files.create(header, 0);
+      Segment segment = files.createFirst(header);
       LogIndex index = new LogIndex(config.cacheBytes());
       index.restart(segment);
       DurableLog log = new DurableLog(files, index, hardState, segment);

@@ -17,6 +17,12 @@ final class SegmentFiles {
    */
   private static final String PREPARED = "prepared" + SPARE;
 
+  /**
+   * A new member writes its first segment, and reads it again, before it serves. The spare for the
+   * second one is prepared meanwhile.
+   */
+  private static final long FIRST_SEGMENT_BYTES = 4 << 20;
+
   private final Disk disk;
   private final LogConfig config;
 
@@ -63,12 +69,20 @@ final class SegmentFiles {
     return Math.max(config.segmentBytes(), SegmentHeader.SIZE + records);
   }
 
+  /** Creates the first segment of a log. Its header and its name are durable. */
+  Segment createFirst(SegmentHeader header) throws IOException {
+    return createFile(header, Math.min(config.segmentBytes(), FIRST_SEGMENT_BYTES));
+  }
+
   /**
    * Creates a segment with room for {@code records} bytes of records. Its header and its name are
    * durable.
    */
   Segment create(SegmentHeader header, long records) throws IOException {
-    long size = segmentSize(records);
+    return createFile(header, segmentSize(records));
+  }
+
+  private Segment createFile(SegmentHeader header, long size) throws IOException {
     List<String> spares = disk.list().stream().filter(n -> n.endsWith(SPARE)).sorted().toList();
     Disk.File file = null;
     String from = TEMPORARY;

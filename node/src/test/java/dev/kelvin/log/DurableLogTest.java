@@ -56,6 +56,22 @@ class DurableLogTest {
   }
 
   @Test
+  void aNewLogIsSmallAndGoesOnInSegmentsOfTheConfiguredSize(@TempDir Path directory) {
+    var disk = new FileDisk(directory);
+    var config = new LogConfig(16 << 20, 1000);
+    var entries = run(1, 10, 1, 1 << 20);
+    try (var log = DurableLog.create(disk, config, new HardState(1, 1, 0), 0, 0)) {
+      assertEquals(4 << 20, log.sizeOnDisk());
+      log.append(null, entries);
+      log.sync();
+    }
+    try (var log = DurableLog.open(disk, config)) {
+      assertEquals(20 << 20, log.sizeOnDisk());
+      same(entries, all(log));
+    }
+  }
+
+  @Test
   void memoryHoldsOnePositionForManySmallEntries() {
     var header = new SegmentHeader(1, true, 0, 0, HardState.EMPTY, 0, 0);
     var segment = new Segment(header, null, 64 << 20);
