@@ -14,6 +14,7 @@ import dev.kelvin.store.Outcome;
 import dev.kelvin.task.PeriodicTask;
 import java.util.List;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -85,6 +86,15 @@ public final class MemberRegistration implements AutoCloseable {
 
   public void start() {
     PeriodicTask.start(timer, PERIOD_MILLIS, "The registration of this member", this::look);
+  }
+
+  /** Takes the next step now, instead of at the end of the period. Any thread may call this. */
+  public void clusterChanged() {
+    try {
+      timer.execute(this::look);
+    } catch (RejectedExecutionException closed) {
+      LOG.debug("stopping: nothing to register");
+    }
   }
 
   /**

@@ -407,6 +407,8 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
     var self = identity();
     if (now.removed().contains(self.memberId())) {
       timer.schedule(() -> later(() -> removed(self)), removalMillis(), TimeUnit.MILLISECONDS);
+    } else if (phase instanceof Phase.Running running) {
+      running.registration().clusterChanged();
     }
   }
 
