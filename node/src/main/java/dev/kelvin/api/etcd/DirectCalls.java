@@ -293,7 +293,8 @@ final class DirectCalls extends Http2FrameListenerDecorator {
 
   @Override
   public void onPingRead(ChannelHandlerContext context, long data) throws Http2Exception {
-    out.pinged();
-    super.onPingRead(context, data);
+    if (out.pinged()) {
+      super.onPingRead(context, data);
+    }
   }
 }

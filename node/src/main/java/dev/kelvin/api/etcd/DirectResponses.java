@@ -76,6 +76,9 @@ final class DirectResponses {
   /** Whether responses were written here since the client's last ping. */
   private boolean sentSincePing;
 
+  /** Whether the client's last ping was hidden from grpc-java. */
+  private boolean pingHidden;
+
   private int unread;
 
   /** Update of the HPACK table size that the next headers begin with; empty for none. */
@@ -87,18 +90,28 @@ final class DirectResponses {
   }
 
   /**
-   * Called when the client sent a ping. grpc-java closes a connection on which a client pings too
-   * often without getting data in between, and it counts only data that passes through its own
-   * writer. So after responses were written here, its writer gets an empty DATA frame for stream 0.
-   * It counts this frame, and Netty refuses to send it.
+   * Called when the client sent a ping, which Netty has answered. grpc-java closes a connection on
+   * which a client pings too often without getting data in between, and it counts only data that
+   * passes through its own writer. So a ping that follows responses written here is hidden from it.
+   * Go's clients send one after nearly every response.
+   *
+   * @return whether grpc-java has to see the ping
    */
-  void pinged() {
+  boolean pinged() {
     if (sentSincePing) {
       sentSincePing = false;
+      pingHidden = true;
+      return false;
+    }
+    if (pingHidden) {
+      pingHidden = false;
+      // An empty DATA frame for stream 0 makes grpc-java forget the pings before those responses.
+      // Netty refuses to send it, with an exception that is too costly for every ping.
       var to = context();
       var writer = handler.encoder().frameWriter();
       writer.writeData(to, 0, Unpooled.EMPTY_BUFFER, 0, false, to.newPromise());
     }
+    return true;
   }
 
   /**

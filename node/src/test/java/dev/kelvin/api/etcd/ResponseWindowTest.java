@@ -111,6 +111,20 @@ class ResponseWindowTest extends DirectCallsFixture {
   }
 
   @Test
+  void anAnswerMakesUpForThePingsBeforeIt() throws Exception {
+    try (var client = waitingForWindows(0)) {
+      for (int calls = 1; calls <= 5; calls++) {
+        client.call("/" + PUT, put(1).toByteArray());
+        client.readData(4_000);
+        for (int i = 0; i < 3; i++) {
+          client.ping();
+        }
+        assertEquals(calls, client.finished());
+      }
+    }
+  }
+
+  @Test
   void tooManyPingsEndTheConnection() throws Exception {
     try (var client = waitingForWindows(1)) {
       client.readData(4_000);
