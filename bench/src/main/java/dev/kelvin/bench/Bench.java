@@ -70,4 +70,14 @@ public final class Bench {
         CompareCommand.COMMAND,
         DiskUseCommand.COMMAND);
   }
+
+  /** Removes a shutdown hook whose work is done. */
+  static void forget(Thread hook) {
+    try {
+      Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException e) {
+      // After Ctrl-C the hook runs already, and finds nothing left to do.
+      return;
+    }
+  }
 }

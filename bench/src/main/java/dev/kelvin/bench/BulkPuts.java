@@ -15,6 +15,15 @@ final class BulkPuts {
 
   private BulkPuts() {}
 
+  /** Like {@link #run}, but throws if a transaction fails. */
+  static void all(Connections connections, int from, int to, IntFunction<PutRequest.Builder> put)
+      throws InterruptedException {
+    int failed = run(connections, from, to, put);
+    if (failed > 0) {
+      throw new IllegalStateException(failed + " transactions failed");
+    }
+  }
+
   /**
    * Carries out the puts with the numbers from {@code from} (inclusive) to {@code to} (exclusive).
    *

@@ -9,8 +9,6 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,15 +18,6 @@ import java.util.List;
  * and shows the results in one table.
  */
 final class CompareCommand {
-  private static final String TLS_DESCRIPTION =
-      """
-      Clients and nodes use TLS, and show certificates to each other. Everything else is as \
-      above, unless the command has other options. With its default options, etcd serves gRPC \
-      with TLS through Go's HTTP server, and without TLS directly.
-
-      Kelvin uses the JDK's TLS. BoringSSL (`netty-tcnative`) takes as much CPU for puts, for \
-      short reads and for values of 100 kB, and would be a second native library.""";
-
   static final Command<Bench.Action> COMMAND =
       Command.<Bench.Action>of(
               "compare",
@@ -53,9 +42,11 @@ final class CompareCommand {
               Option.flag("--tls", "With TLS, and certificates of clients and nodes."),
               Option.flag("--million", "Also a million keys of 64 B + 1 KiB."),
               Option.flag("--large", "Also requests that touch a million keys."),
-              Option.flag("--only-large", "Nothing but --large."),
-              Option.flag("--only-ten-million", "Nothing but ten million keys of 100 B."),
-              Option.flag("--only-logins", "Nothing but ten thousand logins at once."),
+              Section.LARGE.option(),
+              Section.LISTS.option(),
+              Section.TEN_MILLION.option(),
+              Section.LOGINS.option(),
+              Section.API_SERVER.option(),
               Option.flag("--standing", "Also 10,000 watchers and 100,000 leases."),
               Option.flag("--cache", "Also pipelined SETs of the cache protocol."),
               Option.flag("--etcd-benchmark", "Also etcd's own load generator."),
@@ -84,6 +75,13 @@ final class CompareCommand {
     if (given.flag("--etcd-benchmark") && EtcdCluster.program(EtcdBenchmark.PROGRAM).isEmpty()) {
       return refuse("no `benchmark` on the PATH: install it from tools/benchmark of etcd");
     }
+    var alone = Section.chosen(given).orElse(null);
+    if (alone == Section.LISTS && EtcdCluster.program(Mirror.PROGRAM).isEmpty()) {
+      return refuse("no `etcdctl` on the PATH: install it, for its make-mirror");
+    }
+    if (alone == Section.API_SERVER && EtcdCluster.program(ApiServer.PROGRAM).isEmpty()) {
+      return refuse("no `kube-apiserver` on the PATH: install that of Kubernetes 1.37 or later");
+    }
     var checkout = KelvinCluster.checkout();
     if (checkout.isEmpty()) {
       return refuse("no bin/kelvin around this jar or the working directory");
@@ -106,7 +104,7 @@ final class CompareCommand {
       return refuse(e.getMessage() + deaths());
     } finally {
       cleanUp(data);
-      forget(cleaner);
+      Bench.forget(cleaner);
     }
   }
 
@@ -127,15 +125,6 @@ final class CompareCommand {
     return words.toString();
   }
 
-  private static void forget(Thread cleaner) {
-    try {
-      Runtime.getRuntime().removeShutdownHook(cleaner);
-    } catch (IllegalStateException e) {
-      // After Ctrl-C the cleaner runs already, and finds nothing left to do.
-      return;
-    }
-  }
-
   private Verdicts compare(Path etcd, Path kelvin, Path data)
       throws IOException, InterruptedException {
     int rounds = given.integer("--rounds");
@@ -153,9 +142,7 @@ final class CompareCommand {
             given.seconds("--duration"),
             given.integer("--kills"),
             given.integer("--etcd-kills"));
-    boolean onlyLarge = given.flag("--only-large");
-    boolean onlyTenMillion = given.flag("--only-ten-million");
-    boolean onlyLogins = given.flag("--only-logins");
+    var alone = Section.chosen(given).orElse(null);
     if (given.flag("--tls")) {
       security = Security.make(Files.createDirectory(data.resolve("certificates")));
     }
@@ -165,20 +152,17 @@ final class CompareCommand {
     out.println(Machine.describe());
     out.println(versions);
     out.flush();
-    var verdicts =
-        onlyLarge || onlyTenMillion || onlyLogins
-            ? new Verdicts()
-            : Comparison.run(settings, first, second, out);
+    var verdicts = alone == null ? Comparison.run(settings, first, second, out) : new Verdicts();
     first.close();
     second.close();
-    if (onlyLarge || given.flag("--large")) {
+    if (alone == Section.LARGE || given.flag("--large")) {
       var etcds = found(new EtcdCluster(etcd, data.resolve("etcd-large")));
       var kelvins = found(new KelvinCluster(kelvin, data.resolve("kelvin-large")));
       LargeRequests.run(etcds, kelvins, verdicts, out);
       etcds.close();
       kelvins.close();
     }
-    if (onlyTenMillion) {
+    if (alone == Section.TEN_MILLION) {
       // One after the other, because etcd has all keys in memory.
       var kelvins = found(new KelvinCluster(kelvin, data.resolve("kelvin-ten-million")));
       var ofKelvin = TenMillion.measure(kelvins, out);
@@ -188,7 +172,7 @@ final class CompareCommand {
       etcds.close();
       TenMillion.judge(ofEtcd, ofKelvin, verdicts);
     }
-    if (onlyLogins) {
+    if (alone == Section.LOGINS) {
       for (int users : Logins.USERS) {
         // One after the other, because etcd still checks passwords at the end.
         var kelvins = found(new KelvinCluster(kelvin, data.resolve("kelvin-logins-" + users)));
@@ -199,6 +183,24 @@ final class CompareCommand {
         etcds.close();
         Logins.judge(ofEtcd, ofKelvin, verdicts);
       }
+    }
+    if (alone == Section.LISTS) {
+      var etcdctl = EtcdCluster.program(Mirror.PROGRAM).orElseThrow();
+      var kelvins = found(new KelvinCluster(kelvin, data.resolve("kelvin-lists")));
+      var ofKelvin = WholeLists.measure(kelvins, etcdctl, out);
+      kelvins.close();
+      var etcds = found(new EtcdCluster(etcd, data.resolve("etcd-lists")));
+      WholeLists.measure(etcds, etcdctl, out).judge(ofKelvin, verdicts);
+      etcds.close();
+    }
+    if (alone == Section.API_SERVER) {
+      var etcds = found(new EtcdCluster(etcd, data.resolve("etcd-objects")));
+      var kelvins = found(new KelvinCluster(kelvin, data.resolve("kelvin-objects")));
+      var program = EtcdCluster.program(ApiServer.PROGRAM).orElseThrow();
+      versions += ", " + ApiServer.version(program);
+      KubernetesObjects.run(program, data, etcds, kelvins, rounds, verdicts, out);
+      etcds.close();
+      kelvins.close();
     }
     if (given.flag("--standing")) {
       var etcds = found(new EtcdCluster(etcd, data.resolve("etcd-standing")));
@@ -235,9 +237,7 @@ final class CompareCommand {
     out.print(verdicts.table().text());
     out.flush();
     if (given.has("--markdown")) {
-      var markdown = Path.of(given.text("--markdown"));
-      var page = Files.exists(markdown) ? Files.readString(markdown) : "";
-      Files.writeString(markdown, updated(page, verdicts, versions));
+      new ResultPage(given, versions, verdicts).update(Path.of(given.text("--markdown")));
     }
     return verdicts;
   }
@@ -251,111 +251,6 @@ final class CompareCommand {
     cluster.use(security);
     cluster.found();
     return cluster;
-  }
-
-  /** Puts the results into a page: into a section of their own, or before all sections. */
-  private String updated(String page, Verdicts verdicts, String versions) {
-    if (given.flag("--only-logins")) {
-      return withSection(
-          page, section("Ten thousand logins at once", Logins.DESCRIPTION, verdicts, versions));
-    }
-    if (given.flag("--only-large")) {
-      var title = "Requests that touch a million keys";
-      return withSection(page, section(title, LargeRequests.DESCRIPTION, verdicts, versions));
-    }
-    if (given.flag("--only-ten-million")) {
-      return withSection(
-          page, section("Ten million keys", TenMillion.DESCRIPTION, verdicts, versions));
-    }
-    if (given.flag("--tls")) {
-      return withSection(page, section("With TLS", TLS_DESCRIPTION, verdicts, versions));
-    }
-    return beginning(verdicts, versions) + sections(page);
-  }
-
-  /** Returns the sections of a page. */
-  static String sections(String page) {
-    int first = page.indexOf("\n## ");
-    return first < 0 ? "" : page.substring(first);
-  }
-
-  /**
-   * Replaces the section with the same heading. A page without one gets it before all other
-   * sections.
-   */
-  static String withSection(String page, String section) {
-    var heading = section.substring(0, section.indexOf('\n') + 1);
-    int old = page.indexOf("\n" + heading);
-    int at = old < 0 ? page.length() - sections(page).length() : old;
-    var others = sections(old < 0 ? page : page.substring(old + 1));
-    return page.substring(0, at) + "\n" + section + others;
-  }
-
-  private String section(String title, String description, Verdicts verdicts, String versions) {
-    return """
-        ## %s
-
-        %s
-        %s
-
-        %s\
-        """
-        .formatted(title, conditions(versions), description, verdicts.table().markdown());
-  }
-
-  private String conditions(String versions) {
-    var options = given.toString();
-    return """
-        - Date: %s
-        - Machine: %s
-        - Versions: %s
-        - Command: `make bench%s`
-        """
-        .formatted(
-            LocalDate.now(ZoneOffset.UTC),
-            Machine.describe(),
-            versions,
-            options.isEmpty() ? "" : " BENCH=\"" + options + "\"");
-  }
-
-  /** Returns the page up to its first section: how was measured, and the table. */
-  private String beginning(Verdicts verdicts, String versions) {
-    return """
-        # Kelvin beside etcd
-
-        %s
-        Both systems run three nodes on this machine, with fsync on. The load generator runs on \
-        the same machine.
-
-        - **Load:** %s keys, values of %s bytes, and %s clients over %s connections, which are \
-        spread over the nodes.
-        - **Rounds:** %s rounds of %s s, each after %s s of warm-up. The systems take turns. A row \
-        shows the median of the rounds. Before the first round, both systems got each kind of call \
-        for %s s.
-        - **CPU** is the CPU time of the three nodes together, per operation.
-        - **One client** sends one request at a time, to the leader.
-        - **Start:** the first 30 s begin when all nodes of a system have restarted and serve.
-        - **Failover** is the time from `kill -9` of the leader to the first acknowledgement of a \
-        write that was sent after the leader's end. One client writes to each node meanwhile.
-        - **Cache SETs** are compared with etcd's puts, with the same number of connections and of \
-        requests under way.
-
-        *Ratio* is Kelvin's number divided by etcd's. *Target* is what Kelvin has to reach: a \
-        multiple (×) of etcd's number, or a limit.
-
-        %s\
-        """
-        .formatted(
-            conditions(versions),
-            given.text("--keys"),
-            given.text("--value-size"),
-            given.text("--clients"),
-            given.text("--connections"),
-            given.text("--rounds"),
-            Table.plain(given.decimal("--duration"), 0),
-            Table.plain(given.decimal("--warm-up"), 0),
-            Table.plain(given.decimal("--first-warm-up"), 0),
-            verdicts.table().markdown());
   }
 
   private static int refuse(String why) {

@@ -32,6 +32,7 @@ final class Logins {
 
   private static final int LOGINS = 10_000;
   private static final int CONNECTIONS = 300;
+  private static final int PUTS_PER_SECOND = 200;
 
   /**
    * As long as a Kelvin node lets a login wait. etcd would take minutes: it uses bcrypt for each.
@@ -56,7 +57,7 @@ final class Logins {
 
       A login that is not answered within %d s fails with `%s`. etcd still checks its password, \
       also during the puts afterwards."""
-          .formatted(CONNECTIONS, PacedPuts.RATE, PATIENCE_SECONDS, UNANSWERED);
+          .formatted(CONNECTIONS, PUTS_PER_SECOND, PATIENCE_SECONDS, UNANSWERED);
 
   private final int users;
   private final Map<String, PacedPuts.Result> puts = new LinkedHashMap<>();
@@ -85,9 +86,10 @@ final class Logins {
     try (var others = cluster.connect(LocalCluster.NODES, token);
         var clients = cluster.connect(CONNECTIONS)) {
       Load.run(WARM_UP, others);
-      logins.puts.put("before", PacedPuts.run(others, () -> pause(MEASURE)));
-      logins.puts.put("meanwhile", PacedPuts.run(others, () -> logins.run(clients)));
-      logins.puts.put("afterwards", PacedPuts.run(others, () -> pause(MEASURE)));
+      logins.puts.put("before", PacedPuts.run(others, PUTS_PER_SECOND, () -> pause(MEASURE)));
+      logins.puts.put(
+          "meanwhile", PacedPuts.run(others, PUTS_PER_SECOND, () -> logins.run(clients)));
+      logins.puts.put("afterwards", PacedPuts.run(others, PUTS_PER_SECOND, () -> pause(MEASURE)));
     }
     progress.printf(
         "%s: answered after %s s, failed %s%n",

@@ -60,9 +60,18 @@ final class Million {
         Load.run(plan, connections);
       }
       memory[i] = Comparison.largestMib(cluster);
-      for (int b = 0; b < BEHIND.length; b++) {
-        shortListPageMillis[b][i] = Pages.millis(cluster, KEY_LENGTH, Pages.FEW_KEYS, BEHIND[b]);
-        pageMillis[b][i] = Pages.millis(cluster, KEY_LENGTH, KEYS, BEHIND[b]);
+      int system = i;
+      try (var others = cluster.connect(settings.connections())) {
+        PacedPuts.run(
+            others,
+            Pages.PUTS_PER_SECOND,
+            () -> {
+              for (int b = 0; b < BEHIND.length; b++) {
+                shortListPageMillis[b][system] =
+                    Pages.millis(cluster, KEY_LENGTH, Pages.FEW_KEYS, BEHIND[b]);
+                pageMillis[b][system] = Pages.millis(cluster, KEY_LENGTH, KEYS, BEHIND[b]);
+              }
+            });
       }
       var start = cluster.restartFollower();
       restart[i] = start.took().toMillis();

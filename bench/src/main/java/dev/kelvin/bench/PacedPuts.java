@@ -15,10 +15,8 @@ import org.HdrHistogram.ConcurrentHistogram;
  * put was due, so a stall counts for every put that it delays.
  */
 final class PacedPuts {
-  /** Puts per second. */
-  static final int RATE = 200;
+  static final int KEY_LENGTH = 16;
 
-  private static final int KEY_LENGTH = 16;
   private static final long PATIENCE_SECONDS = 5;
 
   /** Other puts have to wait, and the wait counts as latency. */
@@ -50,9 +48,9 @@ final class PacedPuts {
   }
 
   /** Puts keys until {@code work} ends, and waits for the answers. */
-  static Result run(Connections connections, Work work) throws InterruptedException {
+  static Result run(Connections connections, int perSecond, Work work) throws InterruptedException {
     var puts = new PacedPuts(connections);
-    var sender = Thread.ofPlatform().name("bench-puts").daemon().start(puts::send);
+    var sender = Thread.ofPlatform().name("bench-puts").daemon().start(() -> puts.send(perSecond));
     try {
       work.run();
     } finally {
@@ -64,8 +62,8 @@ final class PacedPuts {
     return new Result(puts.latency, puts.failed.sum(), puts.gap.longest());
   }
 
-  private void send() {
-    var schedule = new Schedule(System.nanoTime(), RATE);
+  private void send(int perSecond) {
+    var schedule = new Schedule(System.nanoTime(), perSecond);
     for (int i = 0; running; i++) {
       long due = schedule.intended(i);
       Pause.until(due);

@@ -22,6 +22,9 @@ final class Pages {
   /** The number of keys in a short list. */
   static final int FEW_KEYS = 10_000;
 
+  /** The rate at which others write while a list is read. */
+  static final int PUTS_PER_SECOND = 500;
+
   private static final int ROUNDS = 5;
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 

@@ -8,7 +8,6 @@ import io.grpc.StatusRuntimeException;
 import java.io.PrintWriter;
 import java.util.Collections;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -83,9 +82,9 @@ final class TenMillion {
     progress.printf("%s: writing %,d keys%n", cluster.title(), keys - written);
     progress.flush();
     Proc.resetPeaks(cluster.pids());
-    writeSeconds += seconds(() -> write(keys));
+    writeSeconds += Cost.of(cluster, () -> write(keys)).seconds();
     double pageMillis = Pages.millis(cluster, KEY_LENGTH, keys, 0);
-    double snapshotSeconds = seconds(this::save);
+    double snapshotSeconds = Cost.of(cluster, this::save).seconds();
     double mib = Collections.max(Proc.peakBytes(cluster.pids())) / 1048576.0;
     double restartSeconds = cluster.restartFollower().took().toMillis() / 1e3;
     var costs = new Costs(writeSeconds, pageMillis, snapshotSeconds, restartSeconds, mib);
@@ -94,29 +93,19 @@ final class TenMillion {
     return costs;
   }
 
-  private static double seconds(Work work) throws InterruptedException {
-    long begin = System.nanoTime();
-    work.run();
-    return (System.nanoTime() - begin) / (double) TimeUnit.SECONDS.toNanos(1);
-  }
-
   private void write(int keys) throws InterruptedException {
     var value = new byte[VALUE_LENGTH];
     try (var connections = cluster.connect(CONNECTIONS)) {
-      int failed =
-          BulkPuts.run(
-              connections,
-              written,
-              keys,
-              number -> {
-                random.nextBytes(value);
-                return PutRequest.newBuilder()
-                    .setKey(ByteString.copyFrom(Template.key(number, KEY_LENGTH)))
-                    .setValue(ByteString.copyFrom(value));
-              });
-      if (failed > 0) {
-        throw new IllegalStateException(failed + " transactions failed");
-      }
+      BulkPuts.all(
+          connections,
+          written,
+          keys,
+          number -> {
+            random.nextBytes(value);
+            return PutRequest.newBuilder()
+                .setKey(ByteString.copyFrom(Template.key(number, KEY_LENGTH)))
+                .setValue(ByteString.copyFrom(value));
+          });
     }
     written = keys;
   }

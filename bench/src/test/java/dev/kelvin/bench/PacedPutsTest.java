@@ -30,7 +30,7 @@ class PacedPutsTest {
   }
 
   private PacedPuts.Result run() throws InterruptedException {
-    return PacedPuts.run(connections, () -> Pause.until(System.nanoTime() + LENGTH.toNanos()));
+    return PacedPuts.run(connections, 200, () -> Pause.until(System.nanoTime() + LENGTH.toNanos()));
   }
 
   @Test

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
 
-class CompareCommandTest {
+class ResultPageTest {
   @Test
   void aNewRunKeepsTheSectionsOfThePage() {
     var sections = "\n## One\n\ntext\n\n## Two\n";
-    assertEquals(sections, CompareCommand.sections("# Title\n\n| a |\n" + sections));
-    assertEquals("", CompareCommand.sections("# Title\n\n| a |\n"));
+    assertEquals(sections, ResultPage.sections("# Title\n\n| a |\n" + sections));
+    assertEquals("", ResultPage.sections("# Title\n\n| a |\n"));
   }
 
   @Test
@@ -17,8 +17,8 @@ class CompareCommandTest {
     var section = "## With TLS\n\n| b |\n";
     var page = "# Title\n\n| a |\n\n## One\n\ntext\n";
     var expected = "# Title\n\n| a |\n\n" + section + "\n## One\n\ntext\n";
-    assertEquals(expected, CompareCommand.withSection(page, section));
+    assertEquals(expected, ResultPage.withSection(page, section));
     var old = expected.replace("| b |", "| old |");
-    assertEquals(expected, CompareCommand.withSection(old, section));
+    assertEquals(expected, ResultPage.withSection(old, section));
   }
 }

@@ -1,0 +1,40 @@
+package dev.kelvin.bench;
+
+import dev.kelvin.commandline.Given;
+import dev.kelvin.commandline.Option;
+import dev.kelvin.commandline.UsageException;
+import java.util.Arrays;
+import java.util.Optional;
+
+/** A measurement that runs alone, and has a section of its own in the page of results. */
+enum Section {
+  LARGE("--only-large", "Requests that touch a million keys", LargeRequests.DESCRIPTION),
+  LISTS("--only-lists", "Lists of a million keys", WholeLists.DESCRIPTION),
+  TEN_MILLION("--only-ten-million", "Ten million keys", TenMillion.DESCRIPTION),
+  LOGINS("--only-logins", "Ten thousand logins at once", Logins.DESCRIPTION),
+  API_SERVER("--only-api-server", "Behind a Kubernetes API server", KubernetesObjects.DESCRIPTION);
+
+  private final String flag;
+  final String title;
+  final String description;
+
+  Section(String flag, String title, String description) {
+    this.flag = flag;
+    this.title = title;
+    this.description = description;
+  }
+
+  Option option() {
+    return Option.flag(flag, "Nothing but this: " + title + ".");
+  }
+
+  static Optional<Section> chosen(Given given) {
+    return Arrays.stream(values())
+        .filter(section -> given.flag(section.flag))
+        .reduce(
+            (one, other) -> {
+              throw new UsageException(
+                  "%s and %s each run alone: give one of them".formatted(one.flag, other.flag));
+            });
+  }
+}
