@@ -17,6 +17,7 @@ final class DatabaseSource implements Source, AutoCloseable {
   private final RocksDB db;
   private final Snapshot snapshot;
   private final ReadOptions options;
+  private final EventLookup events;
   private final Meta meta;
 
   /** Null if keys can be counted only by a scan. */
@@ -31,6 +32,7 @@ final class DatabaseSource implements Source, AutoCloseable {
     if (snapshot != null) {
       options.setSnapshot(snapshot);
     }
+    events = new EventLookup(database, options, snapshot != null);
     this.meta = meta == null ? Meta.decode(get(Meta.ROW)) : meta;
   }
 
@@ -182,37 +184,24 @@ final class DatabaseSource implements Source, AutoCloseable {
     if (version.value() != null) {
       return version;
     }
-    var row = event(version);
-    if (row == null) {
-      throw noEvent(version);
-    }
     return new Version(
         version.mod(),
         version.sub(),
         version.create(),
         version.version(),
         version.lease(),
-        RowFormat.eventPayload(row));
+        RowFormat.eventPayload(events.row(version)));
   }
 
   /** Length of a version's value in bytes. The value itself is not loaded. */
   int valueSize(Version version) {
     var start = new byte[RowFormat.EVENT_HEADER];
-    try {
-      var key = RowFormat.event(version.mod(), version.sub());
-      int length = db.get(database.events(), options, key, start);
-      if (length == RocksDB.NOT_FOUND) {
-        throw noEvent(version);
-      }
-      return RowFormat.eventPayloadSize(start, length);
-    } catch (RocksDBException e) {
-      throw new StoreException(e);
-    }
+    return RowFormat.eventPayloadSize(start, events.start(version, start));
   }
 
-  private static IllegalStateException noEvent(Version version) {
-    return new IllegalStateException(
-        "no event for live version " + version.mod() + "." + version.sub());
+  /** Releases what reading values has kept of the database, except for the snapshot. */
+  void pause() {
+    events.close();
   }
 
   /** Like {@link Reader#changes}, for this state. */
@@ -240,6 +229,7 @@ final class DatabaseSource implements Source, AutoCloseable {
 
   @Override
   public void close() {
+    events.close();
     options.close();
     if (snapshot != null) {
       db.releaseSnapshot(snapshot);
@@ -250,14 +240,6 @@ final class DatabaseSource implements Source, AutoCloseable {
   byte[] get(byte[] row) {
     try {
       return db.get(options, row);
-    } catch (RocksDBException e) {
-      throw new StoreException(e);
-    }
-  }
-
-  private byte[] event(Version version) {
-    try {
-      return db.get(database.events(), options, RowFormat.event(version.mod(), version.sub()));
     } catch (RocksDBException e) {
       throw new StoreException(e);
     }

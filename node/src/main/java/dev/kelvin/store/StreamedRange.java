@@ -103,7 +103,7 @@ public final class StreamedRange implements AutoCloseable {
     use();
     try {
       boolean done = frame == null ? measureRows() && !isShort() : readRows();
-      rows.pause();
+      pause();
       return done;
     } catch (StoreException e) {
       failed.accept(e);
@@ -218,7 +218,7 @@ public final class StreamedRange implements AutoCloseable {
         kvs.add(kv);
         size += CodedOutputStream.computeMessageSize(KVS, kv);
       }
-      rows.pause();
+      pause();
       var piece = new byte[size];
       var out = CodedOutputStream.newInstance(piece);
       for (var kv : kvs) {
@@ -254,6 +254,11 @@ public final class StreamedRange implements AutoCloseable {
     } finally {
       database.release();
     }
+  }
+
+  private void pause() {
+    rows.pause();
+    source.pause();
   }
 
   private void use() {

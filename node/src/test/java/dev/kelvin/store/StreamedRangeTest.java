@@ -20,7 +20,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -95,6 +97,42 @@ class StreamedRangeTest {
       }
       assertEquals(then, rest(listing, 20));
     }
+  }
+
+  @Test
+  void keysThatWereWrittenInTheirOrderHaveTheirOwnValues() {
+    var random = new Random(1);
+    var values = new TreeMap<String, String>();
+    for (int i = 0; i < 2000; i++) {
+      // Most events are neighbours. Between others are few events, or many that are removed below.
+      int between = random.nextInt(10) > 0 ? 0 : random.nextBoolean() ? random.nextInt(6) : 100;
+      for (int other = 0; other < between; other++) {
+        feed.add(put("other" + i + "-" + other, "x"));
+      }
+      if (between == 100) {
+        feed.add(put("k%04d+".formatted(i), "before"));
+        feed.add(delete("other" + i + "-", "other" + i + "."));
+        values.put("k%04d+".formatted(i), "before");
+      }
+      var key = "k%04d-".formatted(random.nextInt(30) == 0 ? random.nextInt(2000) : i);
+      values.put(key, i + "v".repeat(random.nextInt(1500)));
+      feed.add(put(key, values.get(key)));
+    }
+    feed.apply();
+    assertValues(values);
+    feed.run(compaction(store.revision()));
+    while (store.housekeep()) {
+      // Until the old versions are gone.
+    }
+    assertValues(values);
+  }
+
+  private void assertValues(Map<String, String> values) {
+    var whole = feed.read(range("k", "l"));
+    assertEquals(
+        List.copyOf(values.values()),
+        whole.getKvsList().stream().map(kv -> kv.getValue().toStringUtf8()).toList());
+    assertEquals(new Outcome.Done(whole), read(store, range("k", "l"), 20_000));
   }
 
   @Test
