@@ -16,7 +16,12 @@ import java.util.List;
  * interrupted, because an interrupt closes a {@link FileChannel} for all threads.
  */
 public final class FileDisk implements Disk {
-  private static final int CHUNK = 1 << 20;
+  /**
+   * Size of a write of zeros. Linux caches a file in pieces as large as the writes that made it,
+   * and each later write and sync goes through all blocks of its piece.
+   */
+  private static final int CHUNK = 64 << 10;
+
   private final Path directory;
 
   /** Creates the directory if it does not exist, and makes its name durable. */

@@ -25,7 +25,13 @@ public record ClusterState(long id, List<Member> members, Set<Long> removed, Lis
   }
 
   public Optional<Member> member(long memberId) {
-    return members.stream().filter(m -> m.id() == memberId).findFirst();
+    // Not a stream, because this runs for each message between members.
+    for (var member : members) {
+      if (member.id() == memberId) {
+        return Optional.of(member);
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns the error with which this state refuses a change; empty if it accepts the change. */
