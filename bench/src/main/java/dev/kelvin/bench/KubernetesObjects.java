@@ -22,6 +22,10 @@ final class KubernetesObjects {
   private static final int CLIENTS = 16;
   private static final int WRITTEN = 2000;
   private static final int LISTED = 100_000;
+
+  /** Scatters the names of the listed objects. It has no divisor in common with their number. */
+  private static final long STRIDE = 61_803;
+
   private static final int DATA_BYTES = 500;
   private static final int WARM_UP_ROUNDS = 2;
   private static final int NAME_LENGTH = 16;
@@ -39,7 +43,8 @@ final class KubernetesObjects {
 
       - **Writes:** %d clients create %,d objects, update them and delete them. %d rounds of \
       warm-up come first.
-      - **List:** the API server runs without its watch cache, so each page comes from the store.
+      - **List:** the API server runs without its watch cache, so each page comes from the store. \
+      The objects were not written in the order of their names.
       - **Watch cache:** the time runs from the start of the API server until it answers a list \
       from that cache."""
           .formatted(ApiServer.PROGRAM, DATA_BYTES, CLIENTS, WRITTEN, WARM_UP_ROUNDS);
@@ -172,7 +177,7 @@ final class KubernetesObjects {
     return new String(Template.key(number, NAME_LENGTH), StandardCharsets.US_ASCII);
   }
 
-  /** Creates one object, and puts copies of it into the store. That takes a tenth of the time. */
+  /** Creates one object, and puts copies of it into the store. This saves minutes. */
   private void fill() throws InterruptedException {
     send(Write.CREATE, name(0));
     server.kill();
@@ -184,12 +189,14 @@ final class KubernetesObjects {
           connections,
           1,
           LISTED,
-          number ->
-              PutRequest.newBuilder()
-                  .setKey(ByteString.copyFromUtf8(KEY_PREFIX + name(number)))
-                  .setValue(
-                      ByteString.copyFrom(
-                          original.replace(name(0), name(number)), StandardCharsets.ISO_8859_1)));
+          number -> {
+            var name = name((int) (number * STRIDE % LISTED));
+            return PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(KEY_PREFIX + name))
+                .setValue(
+                    ByteString.copyFrom(
+                        original.replace(name(0), name), StandardCharsets.ISO_8859_1));
+          });
     }
   }
 

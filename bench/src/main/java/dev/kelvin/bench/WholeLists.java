@@ -18,7 +18,7 @@ final class WholeLists {
   static final String DESCRIPTION =
       """
       Both systems run three nodes with default options, and have a million keys with values of %d \
-      bytes. One system is measured after the other, once.
+      bytes, written in their order. One system is measured after the other, once.
 
       - **List:** all pages have the revision of the first. Meanwhile another client overwrites %d \
       of the keys a second.
