@@ -13,6 +13,7 @@ import java.util.stream.LongStream;
 final class Campaign {
   private static final int THREADS = 2;
   private static final int FAILURES_TOLD = 5;
+  private static final int PROGRESS_RUNS = 250;
 
   private final PrintStream out;
   private final Tally total = new Tally();
@@ -34,6 +35,9 @@ final class Campaign {
       }
       for (var future : pending) {
         add(future.get());
+        if (runs % PROGRESS_RUNS == 0 && runs < pending.size()) {
+          out.printf("%d of %d runs, %d failures%n", runs, pending.size(), failures.size());
+        }
       }
     } catch (ExecutionException e) {
       throw new IllegalStateException("the simulator itself failed", e.getCause());
