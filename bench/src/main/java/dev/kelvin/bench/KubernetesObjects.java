@@ -27,7 +27,7 @@ final class KubernetesObjects {
   private static final long STRIDE = 61_803;
 
   private static final int DATA_BYTES = 500;
-  private static final int WARM_UP_ROUNDS = 2;
+  private static final int WARM_UP_ROUNDS = 4;
   private static final int NAME_LENGTH = 16;
   private static final String OBJECTS = "/api/v1/namespaces/default/configmaps";
   private static final String KEY_PREFIX = "/registry/configmaps/default/";
