@@ -59,12 +59,17 @@ final class CompareCommand {
 
   private final Given given;
   private final PrintWriter out;
+
+  /** Null for the whole comparison. */
+  private final Section alone;
+
   private final List<LocalCluster> clusters = new ArrayList<>();
   private Security security = Security.NONE;
 
   private CompareCommand(Given given, PrintWriter out) {
     this.given = given;
     this.out = out;
+    alone = Section.chosen(given).orElse(null);
   }
 
   private int run() throws IOException, InterruptedException {
@@ -75,7 +80,6 @@ final class CompareCommand {
     if (given.flag("--etcd-benchmark") && EtcdCluster.program(EtcdBenchmark.PROGRAM).isEmpty()) {
       return refuse("no `benchmark` on the PATH: install it from tools/benchmark of etcd");
     }
-    var alone = Section.chosen(given).orElse(null);
     if (alone == Section.LISTS && EtcdCluster.program(Mirror.PROGRAM).isEmpty()) {
       return refuse("no `etcdctl` on the PATH: install it, for its make-mirror");
     }
@@ -142,7 +146,6 @@ final class CompareCommand {
             given.seconds("--duration"),
             given.integer("--kills"),
             given.integer("--etcd-kills"));
-    var alone = Section.chosen(given).orElse(null);
     if (given.flag("--tls")) {
       security = Security.make(Files.createDirectory(data.resolve("certificates")));
     }

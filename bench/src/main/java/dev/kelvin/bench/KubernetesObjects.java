@@ -37,8 +37,8 @@ final class KubernetesObjects {
   /** What the page of a run says about the measurement. */
   static final String DESCRIPTION =
       """
-      Each system runs three nodes, and has a `%s` of its own on the same machine. The objects are \
-      ConfigMaps with %d bytes of data. The systems take turns, and a row shows the median of the \
+      Each system runs three nodes, and has a `%s` of its own on the same machine. That \
+      program must be on the `PATH`. The objects are ConfigMaps with %d bytes of data. The systems take turns, and a row shows the median of the \
       rounds. *Store CPU* is that of the three nodes together.
 
       - **Writes:** %d clients create %,d objects, update them and delete them. %d rounds of \

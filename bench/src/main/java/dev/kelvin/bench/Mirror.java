@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -51,12 +50,14 @@ final class Mirror extends KVGrpc.KVImplBase implements AutoCloseable {
   void run() {
     try {
       var process =
-          ServerProcess.command(command).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+          ServerProcess.command(command)
+              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+              .redirectError(ProcessBuilder.Redirect.INHERIT)
+              .start();
       try {
         CompletableFuture.anyOf(complete, process.onExit()).join();
         if (!complete.isDone()) {
-          var said = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
-          throw new IllegalStateException("make-mirror ended before the last key:\n" + said);
+          throw new IllegalStateException("make-mirror ended before the last key");
         }
       } finally {
         process.destroyForcibly();

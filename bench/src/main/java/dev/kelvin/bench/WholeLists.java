@@ -22,8 +22,8 @@ final class WholeLists {
 
       - **List:** all pages have the revision of the first. Meanwhile another client overwrites %d \
       of the keys a second.
-      - **Mirror:** `%s make-mirror` puts one key after the other. Its destination is the load \
-      generator, which only counts the keys."""
+      - **Mirror:** `%s make-mirror` puts one key after the other, which takes most of the time. Its \
+      destination is the load generator, which only counts the keys."""
           .formatted(VALUE_LENGTH, Pages.PUTS_PER_SECOND, Mirror.PROGRAM);
 
   private WholeLists() {}
