@@ -142,7 +142,9 @@ enum Deliberate {
           when answer instanceof HashKVResponse kelvin && etcd instanceof HashKVResponse other -> {
         coverage.met(HASH);
         var same = kelvin.toBuilder().setHash(other.getHash());
-        if (hash.getRevision() < 0 || hash.getRevision() == kelvin.getCompactRevision()) {
+        // After a compaction at revision 0, etcd answers with the hash that it noted then.
+        boolean noted = hash.getRevision() == 0 && other.getHashRevision() == 0;
+        if (noted || hash.getRevision() < 0 || hash.getRevision() == kelvin.getCompactRevision()) {
           coverage.met(HASH_REVISION);
           same.setHashRevision(other.getHashRevision())
               .setCompactRevision(other.getCompactRevision());
