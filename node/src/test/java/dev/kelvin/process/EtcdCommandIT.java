@@ -88,6 +88,8 @@ class EtcdCommandIT {
           "refused by the others",
           Duration.ofSeconds(30),
           () -> founder.output().contains("etcdserver: Peer URLs already exists"));
+      // A node asks to join before it opens its ports.
+      founder.await("alive", Duration.ofSeconds(30), () -> founder.httpStatus("/livez") == 200);
       assertEquals(503, founder.httpStatus("/readyz"));
       other.members().memberRemove(MemberRemoveRequest.newBuilder().setID(member).build());
       founder.awaitReady();
