@@ -63,6 +63,7 @@ final class Database {
   private final SpaceReclaimer reclaim = new SpaceReclaimer();
   private final RocksDB db;
   private final KeyCounts counts;
+  private final VersionCache versions;
   private final ListHistory past = new ListHistory();
   private final AtomicLong uses = new AtomicLong();
   private final CountDownLatch unused = new CountDownLatch(1);
@@ -77,6 +78,7 @@ final class Database {
       throws RocksDBException {
     this.path = path;
     counts = new KeyCounts(config.countedKeys());
+    versions = new VersionCache(config.versionCacheBytes());
     cache = new LRUCache(config.cacheBytes() + config.memtableBytes());
     memtables = new WriteBufferManager(config.memtableBytes(), cache);
     bloom = new BloomFilter(10);
@@ -193,6 +195,10 @@ final class Database {
 
   KeyCounts counts() {
     return counts;
+  }
+
+  VersionCache versions() {
+    return versions;
   }
 
   ListHistory past() {

@@ -193,6 +193,15 @@ final class DatabaseSource implements Source, AutoCloseable {
         RowFormat.eventPayload(events.row(version)));
   }
 
+  /** A version never changes, so it does not matter that the cache shows a later state. */
+  @Override
+  public Version cached(ByteString key, Version version) {
+    var newest = version.value() == null ? database.versions().peek(key) : null;
+    return newest != null && newest.mod() == version.mod() && newest.sub() == version.sub()
+        ? newest
+        : version;
+  }
+
   /** Length of a version's value in bytes. The value itself is not loaded. */
   int valueSize(Version version) {
     var start = new byte[RowFormat.EVENT_HEADER];

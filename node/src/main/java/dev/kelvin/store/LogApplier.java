@@ -34,7 +34,6 @@ final class LogApplier {
 
   private final OpenStore live;
   private final Database database;
-  private final VersionCache cache;
   private final Map<Long, Lease> leases;
   private final StoreMeter meter;
   private final CommandCodec codec;
@@ -65,13 +64,11 @@ final class LogApplier {
   LogApplier(
       OpenStore live,
       Database database,
-      VersionCache cache,
       Map<Long, Lease> leases,
       StoreMeter meter,
       StoreConfig config) {
     this.live = live;
     this.database = database;
-    this.cache = cache;
     this.leases = leases;
     this.meter = meter;
     codec = config.codec();
@@ -143,7 +140,8 @@ final class LogApplier {
     var before = live.meta();
     try (var base = DatabaseSource.latest(database, before)) {
       var batch = new LeaseBatch(base, leases, rows);
-      var state = new Overlay(base, cache, database.counts(), batch, rows, writeBytes);
+      var state =
+          new Overlay(base, database.versions(), database.counts(), batch, rows, writeBytes);
       var run = new Run(state, batch, before, changeListener.wanted());
       int next = first;
       try {
@@ -177,7 +175,7 @@ final class LogApplier {
       var before = live.meta();
       try (var base = DatabaseSource.latest(database, before)) {
         var batch = new LeaseBatch(base, leases, last);
-        try (var state = new StreamedWrite(database, before, cache, batch, rows, writeBytes)) {
+        try (var state = new StreamedWrite(database, before, batch, rows, writeBytes)) {
           var run = new Run(state, batch, before, false);
           run.carryOut(number);
           state.flush();

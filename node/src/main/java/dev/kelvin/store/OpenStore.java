@@ -53,8 +53,8 @@ final class OpenStore {
   OpenStore(Database database, StoreConfig config, StoreMeter meter) {
     this.database = database;
     this.meter = meter;
-    cache = new VersionCache(config.versionCacheBytes());
-    applier = new LogApplier(this, database, cache, leases, meter, config);
+    cache = database.versions();
+    applier = new LogApplier(this, database, leases, meter, config);
     try {
       meta = Meta.decode(database.get(Meta.ROW));
       alarms = Alarms.decode(database.get(Alarms.ROW));

@@ -117,7 +117,7 @@ final class Ranges {
   static KeyValue kv(Source source, RangeRequest request, RangeRows.Row row) {
     return request.getKeysOnly()
         ? row.version().toKeyValue(row.key()).toBuilder().clearValue().build()
-        : source.withValue(row.version()).toKeyValue(row.key());
+        : source.withValue(source.cached(row.key(), row.version())).toKeyValue(row.key());
   }
 
   /** Returns whether a version passes the request's filters. */

@@ -69,6 +69,11 @@ interface Source {
   /** Returns the version with its value, which may have to be read. */
   Version withValue(Version version);
 
+  /** Returns a key's version with its value if that is in memory, otherwise as it is. */
+  default Version cached(ByteString key, Version version) {
+    return version;
+  }
+
   /** Iterates over keys. The caller must close it. */
   interface Scan extends AutoCloseable {
     boolean next();

@@ -14,7 +14,6 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
   private final Database database;
   private final DatabaseSource before;
   private final DatabaseSource after;
-  private final VersionCache cache;
   private final LeaseBatch leases;
   private final RowBatch rows;
   private final long writeBytes;
@@ -30,16 +29,9 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
    * @param leases belongs to the batch that publishes this command
    * @param rows buffer for the rows that are written before that
    */
-  StreamedWrite(
-      Database database,
-      Meta meta,
-      VersionCache cache,
-      LeaseBatch leases,
-      RowBatch rows,
-      long writeBytes) {
+  StreamedWrite(Database database, Meta meta, LeaseBatch leases, RowBatch rows, long writeBytes) {
     super(meta.revision(), meta.compact());
     this.database = database;
-    this.cache = cache;
     this.leases = leases;
     this.rows = rows;
     this.writeBytes = writeBytes;
@@ -130,7 +122,7 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
 
   @Override
   void publish() {
-    cache.clear();
+    database.versions().clear();
     database.counts().forget();
   }
 

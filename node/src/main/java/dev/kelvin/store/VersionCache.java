@@ -77,6 +77,18 @@ final class VersionCache {
    * null if the cache does not know the key, or is changed at the same time.
    */
   Version get(ByteString key) {
+    return get(key, true);
+  }
+
+  /**
+   * As {@link #get}, but does not count as a use of the entry. So a long list does not decide which
+   * entries stay.
+   */
+  Version peek(ByteString key) {
+    return get(key, false);
+  }
+
+  private Version get(ByteString key, boolean use) {
     long stamp = changing.tryOptimisticRead();
     if (stamp == 0) {
       return null;
@@ -90,7 +102,7 @@ final class VersionCache {
     if (!changing.validate(stamp)) {
       return null;
     }
-    if (!used[place]) {
+    if (use && !used[place]) {
       used[place] = true;
     }
     return version;

@@ -170,7 +170,6 @@ class LargeCommandTest {
             new StreamedWrite(
                 database,
                 meta,
-                new VersionCache(1 << 20),
                 new LeaseBatch(base, Map.of(), new RowBatch(database.events().getID())),
                 new RowBatch(database.events().getID()),
                 1 << 10)) {

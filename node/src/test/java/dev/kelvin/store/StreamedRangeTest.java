@@ -30,12 +30,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class StreamedRangeTest {
+  private final SimStoreDirectory directory = new SimStoreDirectory();
   private Store store;
   private Feed feed;
 
   @BeforeEach
   void open() {
-    store = Store.open(new SimStoreDirectory(), StoreConfig.simulated());
+    store = Store.open(directory, StoreConfig.simulated());
     feed = new Feed(store);
   }
 
@@ -124,7 +125,23 @@ class StreamedRangeTest {
     while (store.housekeep()) {
       // Until the old versions are gone.
     }
+    // From now on, no value is in the cache.
+    store.flush();
+    store.close();
+    open();
     assertValues(values);
+  }
+
+  @Test
+  void aListKeepsItsValuesWhenTheCacheGetsNewerOnes() throws Exception {
+    feed.run(put("k1", "old"));
+    feed.run(put("k2", "stays"));
+    feed.run(put("k3", "deleted"));
+    var before = feed.read(range("k", "l"));
+    var listing = store.list(range("k", "l"));
+    feed.run(put("k1", "the new one"));
+    feed.run(delete("k3", "k4"));
+    assertEquals(new Outcome.Done(before), read(listing, 1));
   }
 
   private void assertValues(Map<String, String> values) {
