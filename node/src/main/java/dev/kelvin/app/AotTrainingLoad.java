@@ -150,7 +150,8 @@ final class AotTrainingLoad {
             .setCreateRequest(
                 WatchCreateRequest.newBuilder()
                     .setKey(ByteString.copyFromUtf8("key-1"))
-                    .setRangeEnd(ByteString.copyFromUtf8("key-2")))
+                    .setRangeEnd(ByteString.copyFromUtf8("key-2"))
+                    .setPrevKv(true))
             .build());
     var lease =
         LeaseGrpc.newBlockingStub(channels.getLast())
@@ -201,11 +202,12 @@ final class AotTrainingLoad {
       var range = RangeRequest.newBuilder().setKey(key);
       switch (turn % 32) {
         case 0 -> kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build(), answer());
-        case 1, 2 -> kv.txn(transaction(key, put), answer());
+        case 1, 2 -> kv.txn(transaction(key, put, turn % 3), answer());
         case 3 ->
             kv.range(
                 range.setRangeEnd(ByteString.copyFromUtf8("key-9")).setLimit(50).build(), answer());
-        case 4, 5, 6, 7 -> kv.range(range.setSerializable(true).build(), answer());
+        case 4 -> kv.rangeStream(neighbours(key), answer());
+        case 5, 6, 7 -> kv.range(range.setSerializable(true).build(), answer());
         case 8, 9, 10, 11, 12, 13, 14, 15 -> kv.range(range.build(), answer());
         case 16, 17 -> auth.authenticate(LOGIN, answer());
         default -> kv.put(put, answer());
@@ -233,14 +235,26 @@ final class AotTrainingLoad {
     }
   }
 
-  private static TxnRequest transaction(ByteString key, PutRequest put) {
+  /** Asks for the keys that begin with the same three digits, which are about a hundred. */
+  private static RangeRequest neighbours(ByteString key) {
+    var prefix = key.substring(0, Math.min(key.size(), "key-123".length()));
+    return RangeRequest.newBuilder()
+        .setKey(prefix)
+        .setRangeEnd(prefix.concat(ByteString.copyFromUtf8("~")))
+        .build();
+  }
+
+  /** Has the form in which Kubernetes writes. Each result of the comparison takes its turn. */
+  private static TxnRequest transaction(ByteString key, PutRequest put, int result) {
     return TxnRequest.newBuilder()
         .addCompare(
             Compare.newBuilder()
                 .setKey(key)
-                .setTarget(Compare.CompareTarget.VERSION)
-                .setResult(Compare.CompareResult.GREATER))
+                .setTarget(Compare.CompareTarget.MOD)
+                .setModRevision(0)
+                .setResultValue(result))
         .addSuccess(RequestOp.newBuilder().setRequestPut(put))
+        .addFailure(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)))
         .build();
   }
 
