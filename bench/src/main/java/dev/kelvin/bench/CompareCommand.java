@@ -47,6 +47,7 @@ final class CompareCommand {
               Section.TEN_MILLION.option(),
               Section.LOGINS.option(),
               Section.API_SERVER.option(),
+              Section.ETCD_BENCHMARK.option(),
               Option.flag("--standing", "Also 10,000 watchers and 100,000 leases."),
               Option.flag("--cache", "Also pipelined SETs of the cache protocol."),
               Option.flag("--etcd-benchmark", "Also etcd's own load generator."),
@@ -77,7 +78,7 @@ final class CompareCommand {
     if (etcd.isEmpty()) {
       return refuse("no `etcd` on the PATH: install etcd 3.6 or later to compare with it");
     }
-    if (given.flag("--etcd-benchmark") && EtcdCluster.program(EtcdBenchmark.PROGRAM).isEmpty()) {
+    if (runsEtcdBenchmark() && EtcdCluster.program(EtcdBenchmark.PROGRAM).isEmpty()) {
       return refuse("no `benchmark` on the PATH: install it from tools/benchmark of etcd");
     }
     if (alone == Section.LISTS && EtcdCluster.program(Mirror.PROGRAM).isEmpty()) {
@@ -110,6 +111,10 @@ final class CompareCommand {
       cleanUp(data);
       Bench.forget(cleaner);
     }
+  }
+
+  private boolean runsEtcdBenchmark() {
+    return alone == Section.ETCD_BENCHMARK || given.flag("--etcd-benchmark");
   }
 
   /** The last log lines of the nodes that ended unexpectedly. */
@@ -220,7 +225,7 @@ final class CompareCommand {
       etcds.close();
       kelvins.close();
     }
-    if (given.flag("--etcd-benchmark")) {
+    if (runsEtcdBenchmark()) {
       var etcds = found(new EtcdCluster(etcd, data.resolve("etcd-benchmark")));
       var kelvins = found(new KelvinCluster(kelvin, data.resolve("kelvin-benchmark")));
       var program = EtcdCluster.program(EtcdBenchmark.PROGRAM).orElseThrow();

@@ -20,6 +20,17 @@ import java.util.regex.Pattern;
 final class EtcdBenchmark {
   static final String PROGRAM = "benchmark";
 
+  /** What the page of a run says about the measurement. */
+  static final String DESCRIPTION =
+      """
+      The load comes from etcd's own program `%s` (`tools/benchmark`), which must be on the \
+      `PATH`. It runs on the same machine. Both systems run three nodes with default options. \
+      They take turns, and a row shows the median of the rounds. One round of warm-up comes first.
+
+      The program has 1,000 clients on 100 connections. For `watch-latency` it has 100 streams, \
+      and puts 500 keys a second."""
+          .formatted(PROGRAM);
+
   private static final Pattern PER_SECOND = Pattern.compile("Requests/sec:\\s+([0-9.]+)");
   private static final Pattern P99 = Pattern.compile("\\s99% in ([0-9.]+) secs");
 

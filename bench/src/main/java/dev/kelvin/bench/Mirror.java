@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -30,7 +31,7 @@ final class Mirror extends KVGrpc.KVImplBase implements AutoCloseable {
   private final Server destination;
 
   /**
-   * @param keys the source has the keys of {@link Template#key} with the numbers below this one
+   * @param keys a power of ten. The keys of {@link Template#key} with lower numbers are mirrored.
    */
   Mirror(Path etcdctl, LocalCluster source, int keys) throws IOException {
     missing.set(0, keys);
@@ -43,7 +44,10 @@ final class Mirror extends KVGrpc.KVImplBase implements AutoCloseable {
     command.add(etcdctl.toString());
     command.add("--endpoints=" + String.join(",", source.endpoints()));
     command.addAll(source.security().clientOptions());
-    command.addAll(List.of("make-mirror", "--prefix=k", "127.0.0.1:" + destination.getPort()));
+    var last = new String(Template.key(keys - 1, PacedPuts.KEY_LENGTH), StandardCharsets.US_ASCII);
+    var prefix = last.replaceFirst("9+$", "");
+    command.addAll(
+        List.of("make-mirror", "--prefix=" + prefix, "127.0.0.1:" + destination.getPort()));
   }
 
   /** Runs the program until every key has arrived. */

@@ -12,7 +12,8 @@ enum Section {
   LISTS("--only-lists", "Lists of a million keys", WholeLists.DESCRIPTION),
   TEN_MILLION("--only-ten-million", "Ten million keys", TenMillion.DESCRIPTION),
   LOGINS("--only-logins", "Ten thousand logins at once", Logins.DESCRIPTION),
-  API_SERVER("--only-api-server", "Behind a Kubernetes API server", KubernetesObjects.DESCRIPTION);
+  API_SERVER("--only-api-server", "Behind a Kubernetes API server", KubernetesObjects.DESCRIPTION),
+  ETCD_BENCHMARK("--only-etcd-benchmark", "With etcd's load generator", EtcdBenchmark.DESCRIPTION);
 
   private final String flag;
   final String title;

@@ -8,6 +8,7 @@ import io.grpc.StatusRuntimeException;
 import java.io.PrintWriter;
 import java.util.Collections;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -21,6 +22,7 @@ final class TenMillion {
   private static final int KEY_LENGTH = 24;
   private static final int VALUE_LENGTH = 100;
   private static final int CONNECTIONS = 6;
+  private static final int QUIET_LIMIT_SECONDS = 300;
 
   /** A key may cost no more than among a million. Two measurements of equal costs can differ. */
   private static final double LIMIT = 1.1;
@@ -30,7 +32,8 @@ final class TenMillion {
       """
       Both systems run three nodes with default options, one system after the other. etcd has a \
       larger space quota. The keys are written in their order, by transactions. The first million \
-      is measured before the others are written.""";
+      is measured before the others are written. Pages are read when the nodes have finished the \
+      work that the writes left behind.""";
 
   /**
    * What a number of keys costs.
@@ -83,6 +86,7 @@ final class TenMillion {
     progress.flush();
     Proc.resetPeaks(cluster.pids());
     writeSeconds += Cost.of(cluster, () -> write(keys)).seconds();
+    awaitQuiet();
     double pageMillis = Pages.millis(cluster, KEY_LENGTH, keys, 0);
     double snapshotSeconds = Cost.of(cluster, this::save).seconds();
     double mib = Collections.max(Proc.peakBytes(cluster.pids())) / 1048576.0;
@@ -108,6 +112,16 @@ final class TenMillion {
           });
     }
     written = keys;
+  }
+
+  /** Waits until the nodes take less than a quarter of a core. */
+  private void awaitQuiet() throws InterruptedException {
+    for (int second = 0; second < QUIET_LIMIT_SECONDS; second++) {
+      if (Cost.of(cluster, () -> TimeUnit.SECONDS.sleep(1)).cpuSeconds() < 0.25) {
+        return;
+      }
+    }
+    throw new IllegalStateException("still busy " + QUIET_LIMIT_SECONDS + " s after the writes");
   }
 
   private void save() {

@@ -23,7 +23,8 @@ final class WholeLists {
       - **List:** all pages have the revision of the first. Meanwhile another client overwrites %d \
       of the keys a second.
       - **Mirror:** `%s make-mirror` puts one key after the other, which takes most of the time. Its \
-      destination is the load generator, which only counts the keys."""
+      destination is the load generator, which only counts the keys. A tenth of the keys is \
+      mirrored before, as a warm-up."""
           .formatted(VALUE_LENGTH, Pages.PUTS_PER_SECOND, Mirror.PROGRAM);
 
   private WholeLists() {}
@@ -59,6 +60,9 @@ final class WholeLists {
               });
       samples.shown("… puts meanwhile, p99 ms", puts.millis(99), 1);
       samples.shown("… failed puts", puts.failed(), 0);
+    }
+    try (var warmUp = new Mirror(etcdctl, cluster, KEYS / 10)) {
+      warmUp.run();
     }
     try (var mirror = new Mirror(etcdctl, cluster, KEYS)) {
       var cost = Cost.of(cluster, mirror::run);
