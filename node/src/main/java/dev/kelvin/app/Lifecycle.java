@@ -49,7 +49,7 @@ public class Lifecycle {
       launch.running().whenRemoved(() -> Quarkus.asyncExit(0));
     }
     LowPriority.ofCompiler();
-    HeapTrimmer.start();
+    MemoryTrimmer.start(launch.running().node());
   }
 
   /**

@@ -31,6 +31,7 @@ final class BackgroundLoop {
   private final LongConsumer truncate;
   private final SpscUnboundedArrayQueue<Send> sends = new SpscUnboundedArrayQueue<>(16);
   private final AtomicBoolean logGrown = new AtomicBoolean();
+  private final AtomicBoolean trimWanted = new AtomicBoolean();
 
   /**
    * The members that need a snapshot, and the term in which each snapshot was requested. Used only
@@ -101,11 +102,18 @@ final class BackgroundLoop {
     }
   }
 
+  /** As {@link RaftReplica#trimMemory}. */
+  void trimMemory() {
+    trimWanted.set(true);
+    wakeup.wake();
+  }
+
   boolean hasWork() {
     return !sends.isEmpty()
         || (!snapshotSpace.on() && nextReceiver().isPresent())
         || (!space.on()
             && (logGrown.get()
+                || trimWanted.get()
                 || log.spareWanted()
                 || stateMachine.hasHousekeeping()
                 || reclaims()));
@@ -168,6 +176,10 @@ final class BackgroundLoop {
       // Removed data occupies disk space until the removals themselves are flushed.
       stateMachine.flush();
       tidied = false;
+      return true;
+    }
+    if (trimWanted.getAndSet(false) && !space.isShort()) {
+      stateMachine.flush();
       return true;
     }
     return false;

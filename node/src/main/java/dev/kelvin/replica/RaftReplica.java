@@ -305,6 +305,14 @@ public final class RaftReplica implements Replica, Transport.Receiver {
     }
   }
 
+  /**
+   * Has the state machine flushed in the background, which frees the memory of its latest changes.
+   * Does nothing if the disk is short of space.
+   */
+  public void trimMemory() {
+    background.trimMemory();
+  }
+
   /** Must be called every 10 ms. */
   public void tick() {
     mailbox.tick();

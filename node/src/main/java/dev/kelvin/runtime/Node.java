@@ -41,6 +41,12 @@ public interface Node {
    */
   void defragment();
 
+  /**
+   * Frees the memory in which the store holds its latest changes, in the background. Does nothing
+   * while no member runs on this node.
+   */
+  void trimMemory();
+
   /** Changes the members of the cluster, whichever node leads. */
   MemberChanges changes();
 

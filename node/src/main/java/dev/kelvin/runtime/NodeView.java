@@ -133,6 +133,11 @@ abstract class NodeView implements Node, ManagedNode {
   }
 
   @Override
+  public void trimMemory() {
+    group().ifPresent(group -> group.replica().trimMemory());
+  }
+
+  @Override
   public long leaderSilenceMillis() {
     long ticks = member().map(member -> member.replica().leaderSilenceTicks()).orElse(-1L);
     return ticks < 0 ? -1 : ticks * ReplicationSettings.TICK.toMillis();

@@ -104,6 +104,11 @@ public final class FakeNode implements Node {
   }
 
   @Override
+  public void trimMemory() {
+    throw new AssertionError("no server trims memory");
+  }
+
+  @Override
   public MemberChanges changes() {
     return new MemberChanges() {
       @Override

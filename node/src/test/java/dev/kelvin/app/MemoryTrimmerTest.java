@@ -8,13 +8,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-class HeapTrimmerTest {
-  /** Returns the periods, from 0, after which the heap is trimmed. */
+class MemoryTrimmerTest {
+  /** Returns the periods, from 0, after which the memory is trimmed. */
   private static List<Integer> trims(int... collectionsByPeriod) {
     var collections = new AtomicLong(100);
     var period = new AtomicInteger();
     var trims = new ArrayList<Integer>();
-    var trimmer = new HeapTrimmer(collections::get, () -> trims.add(period.get()));
+    var trimmer = new MemoryTrimmer(collections::get, () -> trims.add(period.get()));
     for (int recent : collectionsByPeriod) {
       collections.addAndGet(recent);
       trimmer.look();

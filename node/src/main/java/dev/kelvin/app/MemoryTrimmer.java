@@ -1,6 +1,7 @@
 package dev.kelvin.app;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import dev.kelvin.runtime.Node;
 import dev.kelvin.task.PeriodicTask;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -8,11 +9,12 @@ import java.util.concurrent.Executors;
 import java.util.function.LongSupplier;
 
 /**
- * Gives the heap that a burst of requests took back to the system, when the burst is over. The
- * JVM's parallel collector does that only in a full collection, for which a quiet node has no
- * reason. The number of collections tells how busy the node is.
+ * Gives the memory that a burst of requests took back to the system, when the burst is over. The
+ * JVM's parallel collector shrinks the heap only in a full collection, and the store frees its
+ * memtables only in a flush. A quiet node has no reason for either. The number of collections tells
+ * how busy the node is.
  */
-final class HeapTrimmer {
+final class MemoryTrimmer {
   private static final long PERIOD_MILLIS = 15_000;
 
   /** From this number of collections in a period on, the node is busy. */
@@ -32,20 +34,25 @@ final class HeapTrimmer {
   /**
    * @param collections tells the number of collections since the start
    */
-  HeapTrimmer(LongSupplier collections, Runnable trim) {
+  MemoryTrimmer(LongSupplier collections, Runnable trim) {
     this.collections = collections;
     this.trim = trim;
     counted = collections.getAsLong();
   }
 
-  /** Looks after the heap until the process ends. */
-  static void start() {
-    var thread = Thread.ofPlatform().name("kelvin-heap").daemon().factory();
+  /** Looks after the memory until the process ends. */
+  static void start(Node node) {
+    Runnable trim =
+        () -> {
+          node.trimMemory();
+          trimHeap();
+        };
+    var thread = Thread.ofPlatform().name("kelvin-memory").daemon().factory();
     PeriodicTask.start(
         Executors.newSingleThreadScheduledExecutor(thread),
         PERIOD_MILLIS,
-        "The look at the heap",
-        new HeapTrimmer(HeapTrimmer::collections, HeapTrimmer::trim)::look);
+        "The look at the memory",
+        new MemoryTrimmer(MemoryTrimmer::collections, trim)::look);
   }
 
   /** Called at the end of each period. */
@@ -67,7 +74,7 @@ final class HeapTrimmer {
   }
 
   /** The limit for free heap holds only for this collection. Under load it would cause more. */
-  private static void trim() {
+  private static void trimHeap() {
     var runtime = Runtime.getRuntime();
     if (runtime.totalMemory() - runtime.freeMemory() > MAX_USED_BYTES) {
       return;
