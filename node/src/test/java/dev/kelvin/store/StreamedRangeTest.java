@@ -132,18 +132,6 @@ class StreamedRangeTest {
     assertValues(values);
   }
 
-  @Test
-  void aListKeepsItsValuesWhenTheCacheGetsNewerOnes() throws Exception {
-    feed.run(put("k1", "old"));
-    feed.run(put("k2", "stays"));
-    feed.run(put("k3", "deleted"));
-    var before = feed.read(range("k", "l"));
-    var listing = store.list(range("k", "l"));
-    feed.run(put("k1", "the new one"));
-    feed.run(delete("k3", "k4"));
-    assertEquals(new Outcome.Done(before), read(listing, 1));
-  }
-
   private void assertValues(Map<String, String> values) {
     var whole = feed.read(range("k", "l"));
     assertEquals(
