@@ -64,7 +64,7 @@ final class Database {
   private final RocksDB db;
   private final KeyCounts counts;
   private final VersionCache versions;
-  private final ListHistory past = new ListHistory();
+  private final ListHistory past;
   private final AtomicLong uses = new AtomicLong();
   private final CountDownLatch unused = new CountDownLatch(1);
 
@@ -78,6 +78,7 @@ final class Database {
       throws RocksDBException {
     this.path = path;
     counts = new KeyCounts(config.countedKeys());
+    past = new ListHistory(config.historyKeys());
     versions = new VersionCache(config.versionCacheBytes());
     cache = new LRUCache(config.cacheBytes() + config.memtableBytes());
     memtables = new WriteBufferManager(config.memtableBytes(), cache);

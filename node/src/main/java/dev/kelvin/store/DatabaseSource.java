@@ -149,8 +149,8 @@ final class DatabaseSource implements Source, AutoCloseable {
   }
 
   @Override
-  public int countedKeys() {
-    return database.counts().blockKeys();
+  public int countedKeys(long revision) {
+    return indexed(revision) ? database.counts().blockKeys() : database.past().historyKeys();
   }
 
   @Override

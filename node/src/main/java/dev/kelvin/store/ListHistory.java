@@ -42,6 +42,17 @@ final class ListHistory {
         }
       };
 
+  private final int historyKeys;
+
+  ListHistory(int historyKeys) {
+    this.historyKeys = historyKeys;
+  }
+
+  /** As {@link StoreConfig#historyKeys}. */
+  int historyKeys() {
+    return historyKeys;
+  }
+
   /**
    * Number of keys in a range at a revision, if {@link #learn} was called for it recently;
    * otherwise -1.

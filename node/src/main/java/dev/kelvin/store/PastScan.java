@@ -43,7 +43,7 @@ final class PastScan implements Source.Scan {
 
   @Override
   public boolean next() {
-    if (seeks == source.countedKeys()) {
+    if (seeks == source.countedKeys(revision)) {
       var changed = source.changed(revision);
       if (changed != null) {
         var from = rows.key().concat(ZERO);

@@ -9,7 +9,7 @@ import java.util.ArrayList;
  */
 final class RangeCount {
   /** Number of blocks in a piece. Other background work, and a stop, wait for one piece at most. */
-  private static final int PIECE_BLOCKS = 100;
+  private static final int PIECE_BLOCKS = 400;
 
   private final DatabaseSource rows;
   private final KeyCounts.View counts;

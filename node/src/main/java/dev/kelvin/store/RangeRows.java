@@ -181,7 +181,7 @@ final class RangeRows implements AutoCloseable {
       }
       count++;
       if (passed > limit || request.getCountOnly()) {
-        if (++walkedToCount == source.countedKeys() && countRest()) {
+        if (++walkedToCount == source.countedKeys(revision) && countRest()) {
           break;
         }
         continue;

@@ -41,7 +41,7 @@ interface Source {
   }
 
   /** Returns the number of keys that can be scanned in the time that {@link #count} takes. */
-  default int countedKeys() {
+  default int countedKeys(long revision) {
     return Integer.MAX_VALUE;
   }
 

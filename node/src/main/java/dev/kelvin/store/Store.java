@@ -159,8 +159,7 @@ public final class Store implements StateMachine, Reader {
       try (var listing = listing(request)) {
         boolean measured = listing.refusal() != null;
         while (!measured && listing.bytes() <= most) {
-          // The response itself is not needed.
-          measured = listing.measure() || listing.frame() != null;
+          measured = listing.measureBytes();
         }
         return listing.bytes();
       } catch (StreamedRange.GoneException e) {

@@ -9,6 +9,8 @@ package dev.kelvin.store;
  * @param writeBytes heap for the changes of one write batch; a command that changes more is written
  *     to the database in parts
  * @param countedKeys number of neighbouring keys that are counted together
+ * @param historyKeys number of keys that a read of an old revision scans before it asks which keys
+ *     have changed since, which can take long
  * @param automatic whether RocksDB compacts by itself and flushes when it is closed; if not, only
  *     {@link Store#flush} writes to the disk, so that closing the store is like a power loss
  */
@@ -18,6 +20,7 @@ public record StoreConfig(
     long versionCacheBytes,
     long writeBytes,
     int countedKeys,
+    int historyKeys,
     boolean automatic,
     CommandCodec codec) {
   /**
@@ -26,16 +29,24 @@ public record StoreConfig(
    */
   public static StoreConfig sized(long cacheBytes, long memtableBytes) {
     return new StoreConfig(
-        cacheBytes, memtableBytes, cacheBytes, 8 << 20, 512, true, CommandCodec.standard());
+        cacheBytes, memtableBytes, cacheBytes, 8 << 20, 128, 512, true, CommandCodec.standard());
   }
 
   /** For a simulation, in which the test controls time and I/O. */
   public static StoreConfig simulated() {
-    return new StoreConfig(8 << 20, 1L << 30, 1 << 20, 2 << 10, 4, false, CommandCodec.standard());
+    return new StoreConfig(
+        8 << 20, 1L << 30, 1 << 20, 2 << 10, 4, 4, false, CommandCodec.standard());
   }
 
   public StoreConfig withCodec(CommandCodec other) {
     return new StoreConfig(
-        cacheBytes, memtableBytes, versionCacheBytes, writeBytes, countedKeys, automatic, other);
+        cacheBytes,
+        memtableBytes,
+        versionCacheBytes,
+        writeBytes,
+        countedKeys,
+        historyKeys,
+        automatic,
+        other);
   }
 }

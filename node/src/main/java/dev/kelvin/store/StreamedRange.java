@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -100,9 +101,24 @@ public final class StreamedRange implements AutoCloseable {
    * @return whether all rows are measured, and read if the response is short
    */
   public synchronized boolean measure() {
+    return step(() -> frame == null ? measureRows(STEP) && !isShort() : readRows());
+  }
+
+  /**
+   * Measures the next rows, for a caller that needs only {@link #bytes}. So the keys beyond the
+   * limit are not counted.
+   *
+   * @return whether all rows are measured
+   */
+  synchronized boolean measureBytes() {
+    long limit = request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
+    return step(() -> measureRows(Math.min(STEP, limit - left)) || left == limit);
+  }
+
+  private boolean step(BooleanSupplier work) {
     use();
     try {
-      boolean done = frame == null ? measureRows() && !isShort() : readRows();
+      boolean done = work.getAsBoolean();
       pause();
       return done;
     } catch (StoreException e) {
@@ -113,9 +129,9 @@ public final class StreamedRange implements AutoCloseable {
     }
   }
 
-  private boolean measureRows() {
+  private boolean measureRows(long count) {
     long most = bytes + STEP_BYTES;
-    for (int i = 0; i < STEP && bytes < most; i++) {
+    for (int i = 0; i < count && bytes < most; i++) {
       var row = rows.next();
       if (rows.paused()) {
         return false;

@@ -57,7 +57,7 @@ class RemovalTest {
   void rowsAreRemovedWhileTheKeysAreBeingCounted() {
     try (var store = Store.open(new SimStoreDirectory(), StoreConfig.simulated())) {
       var feed = new Feed(store);
-      int keys = 3000;
+      int keys = 9000;
       for (int i = 0; i < keys; i++) {
         feed.add(put("k%04d".formatted(i), "v"));
       }
@@ -65,7 +65,7 @@ class RemovalTest {
       // The number of keys in a page's range is what makes the store count.
       var page = Feed.range("k", "l").toBuilder().setLimit(1).build();
       assertEquals(keys, feed.read(page).getCount());
-      feed.run(compaction(store.revision()));
+      feed.run(compaction(keys / 3));
       while (store.housekeep()) {
         assertTrue(store.hasHousekeeping());
       }

@@ -132,6 +132,19 @@ class StreamedRangeTest {
     assertValues(values);
   }
 
+  @Test
+  void theLengthOfAnAnswerIsThatOfItsKeysUpToTheLimit() {
+    for (int i = 0; i < 10_002; i++) {
+      feed.add(put("k" + i, "v".repeat(i % 50)));
+    }
+    feed.apply();
+    for (long limit : List.of(0L, 1L, 10L, 10_000L, 10_001L, 10_002L, 10_003L)) {
+      var request = range("k", "l").toBuilder().setLimit(limit).build();
+      var keys = RangeResponse.newBuilder().addAllKvs(feed.read(request).getKvsList()).build();
+      assertEquals(keys.getSerializedSize(), store.length(request, Long.MAX_VALUE), "" + limit);
+    }
+  }
+
   private void assertValues(Map<String, String> values) {
     var whole = feed.read(range("k", "l"));
     assertEquals(
