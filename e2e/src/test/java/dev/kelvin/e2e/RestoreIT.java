@@ -45,7 +45,8 @@ class RestoreIT {
           return etcdctl.run("snapshot save " + file);
         });
     SCENARIO.kubectl("wait pod/keeper --for=condition=Ready --timeout=120s");
-    SCENARIO.kubectl("exec -i keeper -- sh -c 'cat > /backups/monday.db' < " + file);
+    // Not "exec -i ... cat > FILE": containerd cuts off the input of a command without output.
+    SCENARIO.kubectl("cp %s keeper:/backups/monday.db".formatted(file));
     SCENARIO.kubectl("exec keeper -- sh -c 'head -c 1000 /backups/monday.db > /backups/cut.db'");
   }
 
