@@ -190,6 +190,9 @@ public final class SnapshotFile {
 
   /** Reads up to the content of the header, and returns the length of this content. */
   private int start() throws IOException {
+    if (size == 0) {
+      throw new BadSnapshotFileException(path + " is incomplete: it is empty");
+    }
     int length = SnapshotHeader.START + Integer.BYTES;
     var first = new byte[(int) Math.min(size, length)];
     try (var peek = Files.newInputStream(path)) {

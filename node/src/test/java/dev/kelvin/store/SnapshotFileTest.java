@@ -171,7 +171,9 @@ class SnapshotFileTest {
   @Test
   void missingAndForeignFilesAreRefusedWithTheReason() throws Exception {
     assertEquals("there is no file " + dir.resolve("none"), refusal(dir.resolve("none")));
-    for (var other : List.of("", "KEL", "apiVersion: v1\nkind: ConfigMap\n")) {
+    var empty = file("empty", new byte[0]);
+    assertEquals(empty + " is incomplete: it is empty", refusal(empty));
+    for (var other : List.of("KEL", "apiVersion: v1\nkind: ConfigMap\n")) {
       var file = file("other", other.getBytes(StandardCharsets.UTF_8));
       assertEquals(file + " is no snapshot of Kelvin", refusal(file));
     }
