@@ -126,13 +126,18 @@ final class Delivery {
       var first = due.getFirst().change();
       watcher.goOn(first.revision(), first.sub());
       due.clear();
+      bytes = 0;
     }
   }
 
   private boolean tell(int count, boolean more, long upTo) {
     var answer = due.subList(0, count);
     var events = new ArrayList<Event>(count);
-    answer.forEach(pendingEvent -> events.add(pendingEvent.event(previous)));
+    long toldBytes = 0;
+    for (var pendingEvent : answer) {
+      events.add(pendingEvent.event(previous));
+      toldBytes += pendingEvent.bytes(previous);
+    }
     long revision = Math.max(upTo, answer.getLast().revision());
     synchronized (watches.lock) {
       if (watcher.closed || !watcher.stream.offer(watcher, revision, events, more)) {
@@ -142,7 +147,7 @@ final class Delivery {
     }
     watches.count(count);
     answer.clear();
-    bytes = due.stream().mapToLong(pendingEvent -> pendingEvent.bytes(previous)).sum();
+    bytes -= toldBytes;
     whole = Math.max(0, whole - count);
     told = true;
     return true;

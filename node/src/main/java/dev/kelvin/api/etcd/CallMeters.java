@@ -141,11 +141,13 @@ public final class CallMeters extends ServerStreamTracer.Factory {
 
   @Override
   public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
-    return new Tracer();
+    var tracer = new Tracer();
+    GrpcStream.current().tracer(tracer);
+    return tracer;
   }
 
   /** Counts one call that grpc-java handles. */
-  private final class Tracer extends ServerStreamTracer {
+  final class Tracer extends ServerStreamTracer {
     private final long begin = System.nanoTime();
     private Method method;
 
@@ -173,9 +175,13 @@ public final class CallMeters extends ServerStreamTracer.Factory {
 
     @Override
     public void outboundMessageSent(int number, long wireSize, long size) {
+      sent(1, size);
+    }
+
+    void sent(int messages, long bytes) {
       if (method != null) {
-        method.sent.increment();
-        sentBytes.add(size);
+        method.sent.add(messages);
+        sentBytes.add(bytes);
       }
     }
 

@@ -174,14 +174,13 @@ final class DirectResponses {
   }
 
   /**
-   * Sends a part of a response's message. The first part begins with the prefix.
+   * Sends messages, or a part of one. Each message begins with its prefix.
    *
-   * @return completes when the part was written to the connection. Until then, it may have to wait
+   * @return completes when the data was written to the connection. Until then, it may have to wait
    *     for the client's flow control window.
    */
-  ChannelFuture data(Http2Stream stream, byte[] bytes) {
+  ChannelFuture data(Http2Stream stream, ByteBuf data) {
     var to = context();
-    var data = Unpooled.wrappedBuffer(bytes);
     flushSoon();
     return handler.encoder().writeData(to, stream.id(), data, 0, false, to.newPromise());
   }

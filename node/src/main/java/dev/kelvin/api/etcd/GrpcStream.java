@@ -1,7 +1,9 @@
 package dev.kelvin.api.etcd;
 
 import dev.kelvin.error.ApiError;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -13,8 +15,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The HTTP/2 stream of a call that grpc-java handles. Provides what grpc-java does not: refusing a
- * call before its request is complete, and ending one whose client does not read. Confined to the
- * event loop of the connection.
+ * call before its request is complete, sending many messages at once, and ending a call whose
+ * client does not read. Confined to the event loop of the connection.
  */
 final class GrpcStream {
   private static final FastThreadLocal<GrpcStream> BEGINNING = new FastThreadLocal<>();
@@ -26,6 +28,8 @@ final class GrpcStream {
 
   /** Null if the client has sent no request. */
   private UploadMemory.Upload upload;
+
+  private CallMeters.Tracer tracer;
 
   GrpcStream(
       ChannelHandlerContext context,
@@ -59,6 +63,17 @@ final class GrpcStream {
   /** The memory for the requests of this call; null if the client has sent none. */
   UploadMemory.Upload upload() {
     return upload;
+  }
+
+  /** Sets the tracer that counts the messages of {@link #write}. */
+  void tracer(CallMeters.Tracer counting) {
+    tracer = counting;
+  }
+
+  /** Sends messages with their prefixes, as {@link DirectResponses#data} does. */
+  ChannelFuture write(ByteBuf messages, int count) {
+    tracer.sent(count, messages.readableBytes() - count * DirectResponses.PREFIX);
+    return out.data(stream, messages);
   }
 
   /**

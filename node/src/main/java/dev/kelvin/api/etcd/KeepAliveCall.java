@@ -156,11 +156,6 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
   }
 
   @Override
-  public void onReady() {
-    outbox.flush();
-  }
-
-  @Override
   public void room() {
     // Never called, because the queue refuses none of these responses. MAX_UNDER_WAY limits them.
   }

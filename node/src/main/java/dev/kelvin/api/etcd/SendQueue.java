@@ -2,14 +2,13 @@ package dev.kelvin.api.etcd;
 
 import com.google.protobuf.MessageLite;
 import dev.kelvin.api.OutboundQueue;
-import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.netty.handler.codec.http2.Http2Error;
 import java.util.concurrent.Executor;
 
 /** The responses that the client of a gRPC stream has not read yet. */
-final class SendQueue extends OutboundQueue<MessageLite> {
+final class SendQueue extends OutboundQueue<StreamMessage> {
   /** Called on the event loop. */
   interface Owner {
     /** Called when the queue can take responses again after {@link #offer} refused one. */
@@ -19,36 +18,39 @@ final class SendQueue extends OutboundQueue<MessageLite> {
     void drained();
   }
 
-  private final ServerCall<byte[], byte[]> call;
   private final Executor executor;
   private final Owner owner;
   private final GrpcStream wire = GrpcStream.current();
-  private boolean started;
+  private final MessageWriter writer;
 
   /** Bytes sent at the last call of {@link #endIfStuck}. Used only on the event loop. */
   private long wireBefore = Long.MIN_VALUE;
 
   SendQueue(ServerCall<byte[], byte[]> call, Executor executor, Owner owner) {
     super(executor);
-    this.call = call;
     this.executor = executor;
     this.owner = owner;
+    writer = new MessageWriter(call, wire, executor, this::flush);
+  }
+
+  /** As {@link #add(Object)}. */
+  void add(MessageLite response) {
+    add(new StreamMessage.Unencoded(response));
+  }
+
+  /** As {@link #offer(Object)}. */
+  boolean offer(MessageLite response) {
+    return offer(new StreamMessage.Unencoded(response));
   }
 
   /** Ends the call after all responses were sent. Only the first call counts. */
   void end(Status status) {
-    end(() -> close(status));
+    end(() -> writer.close(status));
   }
 
   /** Ends the call now, without the waiting responses. */
   void cutOff(Status status) {
-    cutOff(() -> close(status));
-  }
-
-  private void close(Status status) {
-    if (!call.isCancelled()) {
-      call.close(status, new Metadata());
-    }
+    cutOff(() -> writer.close(status));
   }
 
   /**
@@ -71,23 +73,18 @@ final class SendQueue extends OutboundQueue<MessageLite> {
   }
 
   @Override
-  protected long size(MessageLite response) {
-    return response.getSerializedSize();
+  protected long size(StreamMessage response) {
+    return response.size();
   }
 
   @Override
   protected boolean writable() {
-    return !call.isCancelled() && call.isReady();
+    return writer.ready();
   }
 
   @Override
-  protected void send(MessageLite response) {
-    if (!started) {
-      started = true;
-      // As in etcd, the headers are sent with the first response.
-      call.sendHeaders(new Metadata());
-    }
-    call.sendMessage(response.toByteArray());
+  protected void send(StreamMessage response) {
+    writer.add(response);
   }
 
   @Override

@@ -105,11 +105,6 @@ abstract class ServerStreamCall extends ServerCall.Listener<byte[]>
     open.remove(this);
   }
 
-  @Override
-  public void onReady() {
-    outbox.flush();
-  }
-
   /** Ends the stream without waiting for unsent responses. Any thread. */
   @Override
   public void end(ApiError error) {

@@ -101,11 +101,6 @@ final class SnapshotCall extends ServerCall.Listener<byte[]>
   }
 
   @Override
-  public void onReady() {
-    outbox.flush();
-  }
-
-  @Override
   public void room() {
     later(this::fill);
   }

@@ -2,6 +2,7 @@ package dev.kelvin.api.etcd;
 
 import dev.kelvin.api.StreamedResponse;
 import io.grpc.Status;
+import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.concurrent.EventExecutor;
@@ -93,7 +94,7 @@ final class StreamedResponseSender {
 
   private void send(byte[] bytes) {
     unsent += bytes.length;
-    out.data(stream, bytes)
+    out.data(stream, Unpooled.wrappedBuffer(bytes))
         .addListener(
             sent -> {
               unsent -= bytes.length;

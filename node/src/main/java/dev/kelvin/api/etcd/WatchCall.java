@@ -34,6 +34,7 @@ final class WatchCall extends ServerCall.Listener<byte[]>
   private final RequestHandler requests;
   private final Access access;
   private final ResponseEncoder answers;
+  private final EventEncoder encoder;
   private final SendQueue outbox;
   private final int fragmentBytes;
   private WatchStream stream;
@@ -53,6 +54,7 @@ final class WatchCall extends ServerCall.Listener<byte[]>
       RequestHandler requests,
       Caller caller,
       ResponseEncoder answers,
+      EventEncoder encoder,
       int fragmentBytes) {
     this.call = call;
     this.executor = executor;
@@ -61,6 +63,7 @@ final class WatchCall extends ServerCall.Listener<byte[]>
     access = requests.access();
     checked = access.state();
     this.answers = answers;
+    this.encoder = encoder;
     this.fragmentBytes = fragmentBytes;
     outbox = new SendQueue(call, executor, this);
   }
@@ -195,11 +198,6 @@ final class WatchCall extends ServerCall.Listener<byte[]>
   }
 
   @Override
-  public void onReady() {
-    outbox.flush();
-  }
-
-  @Override
   public void drained() {
     stream.taken();
     if (pausing && !crowded()) {
@@ -259,7 +257,7 @@ final class WatchCall extends ServerCall.Listener<byte[]>
       checkRights();
       return false;
     }
-    return outbox.offer(answer(watch, revision).addAllEvents(events).setFragment(more).build());
+    return outbox.offer(encoder.response(watch, revision, events, more));
   }
 
   @Override

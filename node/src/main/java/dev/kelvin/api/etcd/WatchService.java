@@ -18,6 +18,7 @@ final class WatchService {
   private final Node node;
   private final RequestHandler requests;
   private final ResponseEncoder answers;
+  private final EventEncoder encoder;
   private final EventLoops eventLoops;
   private final StreamSettings settings;
   private final int answerBytes;
@@ -39,6 +40,7 @@ final class WatchService {
     this.node = node;
     this.requests = requests;
     this.answers = answers;
+    encoder = new EventEncoder(answers);
     this.eventLoops = eventLoops;
     this.settings = settings;
     this.answerBytes = answerBytes;
@@ -61,7 +63,13 @@ final class WatchService {
     long jitter = ThreadLocalRandom.current().nextLong(Math.max(1, interval / 10));
     var opened =
         new WatchCall(
-            call, eventLoops.current(), requests, Callers.current(headers), answers, answerBytes);
+            call,
+            eventLoops.current(),
+            requests,
+            Callers.current(headers),
+            answers,
+            encoder,
+            answerBytes);
     var stream = member.get().watches().open(opened);
     if (stream.isEmpty()) {
       return refuse(call, ApiError.STOPPED);

@@ -39,7 +39,7 @@ abstract class DirectCallsFixture {
   static final int PATIENCE_SECONDS = 10;
   static final int MAX_UPLOADS = 1_500_000;
 
-  private NioEventLoopGroup loops;
+  NioEventLoopGroup loops;
   final CallMeters meters = new CallMeters();
   final BlockingQueue<String> logLines = new LinkedBlockingQueue<>();
 
@@ -48,6 +48,7 @@ abstract class DirectCallsFixture {
 
   volatile Call.Method direct = (request, exchange) -> exchange.done(new Outcome.PutDone(DIRECT));
   volatile Call.Method byGrpc = (request, exchange) -> exchange.done(new Outcome.PutDone(BY_GRPC));
+  volatile ServerCallHandler<byte[], byte[]> watch = (call, _) -> new Echo(call);
   Duration uploadPatience = Duration.ofHours(1);
   Server server;
   ManagedChannel channel;
@@ -61,14 +62,14 @@ abstract class DirectCallsFixture {
         RawService.bind(
             KVGrpc.getServiceDescriptor(), Map.of("Put", put), answers, new EventLoops(loops));
     meters.add(service);
-    ServerCallHandler<byte[], byte[]> watch = (call, _) -> new Echo(call);
     var streams =
         RawService.bind(
             WatchGrpc.getServiceDescriptor(),
             Map.of(),
-            Map.of("Watch", watch),
+            Map.of("Watch", (call, headers) -> watch.startCall(call, headers)),
             answers,
             new EventLoops(loops));
+    meters.add(streams);
     var uploads = new UploadMemory(MAX_UPLOADS, uploadPatience, List.of(service, streams));
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
@@ -78,6 +79,7 @@ abstract class DirectCallsFixture {
             .directExecutor()
             .addService(service)
             .addService(streams)
+            .addStreamTracerFactory(meters)
             .addStreamTracerFactory(uploads)
             .protocolNegotiator(
                 DirectCalls.negotiator(

@@ -9,6 +9,9 @@ import dev.kelvin.proto.etcdserverpb.WatchResponse;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.proto.v3electionpb.LeaderResponse;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.Status;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
@@ -29,6 +32,9 @@ import org.junit.jupiter.api.Test;
 /** An answer larger than any window. Time passes only where a test lets it pass. */
 class StalledClientTimeoutTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  /** More than the window that a stream begins with. */
+  private static final int LONG_BYTES = 100_000;
 
   private final Http2ConnectionHandler handler =
       new Http2ConnectionHandlerBuilder()
@@ -123,6 +129,7 @@ class StalledClientTimeoutTest {
         };
     GrpcStream.current(new GrpcStream(channel.pipeline().context(handler), listener, out, stream));
     try {
+      new CallMeters().newServerStreamTracer("", new Metadata());
       return call.get();
     } finally {
       GrpcStream.current(null);
@@ -143,8 +150,8 @@ class StalledClientTimeoutTest {
             // The test looks only at the stream.
           }
         };
-    var queue = grpc(() -> new SendQueue(new SnapshotCallTest.Stopped(), Runnable::run, owner));
-    queue.add(WatchResponse.newBuilder().setWatchId(1).build());
+    var queue = grpc(() -> new SendQueue(new OpenCall(), Runnable::run, owner));
+    queue.add(WatchResponse.newBuilder().setCancelReason("x".repeat(LONG_BYTES)).build());
     return queue;
   }
 
@@ -167,51 +174,61 @@ class StalledClientTimeoutTest {
   @Test
   void anObserverWithNothingToReadGivesItsMemoryBack() {
     var left = new AtomicBoolean();
-    var call =
-        grpc(
-            () -> new ObserveCall(new SnapshotCallTest.Stopped(), channel.eventLoop(), null, null));
+    var call = grpc(() -> new ObserveCall(new OpenCall(), channel.eventLoop(), null, null));
     call.whenRead(PATIENCE, () -> left.set(true));
     assertFalse(left.get(), "a report can still follow");
     channel.runPendingTasks();
     assertTrue(left.get());
   }
 
-  /** A client that is ready for single messages. */
-  private static final class Slow extends SnapshotCallTest.Stopped {
-    private boolean ready;
-
-    @Override
-    public boolean isReady() {
-      return ready;
-    }
-
-    @Override
-    public void sendHeaders(Metadata headers) {
-      // The test looks only at the messages.
-    }
-
-    @Override
-    public void sendMessage(byte[] message) {
-      ready = false;
-    }
-  }
-
   @Test
-  void anObserverGivesBackTheMemoryOfEachLeaderThatItHasRead() {
-    var client = new Slow();
-    var call = grpc(() -> new ObserveCall(client, channel.eventLoop(), null, null));
+  void anObserverGivesBackTheMemoryOfEachLeaderThatItHasRead() throws Exception {
+    var call = grpc(() -> new ObserveCall(new OpenCall(), channel.eventLoop(), null, null));
     var read = new ArrayList<String>();
     for (var leader : List.of("a", "b")) {
       call.whenRead(PATIENCE, () -> read.add(leader));
-      var kv = KeyValue.newBuilder().setValue(ByteString.copyFromUtf8(leader));
+      var kv = KeyValue.newBuilder().setValue(ByteString.copyFromUtf8(leader.repeat(LONG_BYTES)));
       assertTrue(call.offer(List.of(LeaderResponse.newBuilder().setKv(kv).build())));
       channel.runPendingTasks();
     }
     for (var expected : List.of("", "a", "ab")) {
-      client.ready = true;
-      call.onReady();
-      channel.runPendingTasks();
       assertEquals(expected, String.join("", read));
+      read(LONG_BYTES);
+      channel.flush();
+      channel.runPendingTasks();
+    }
+  }
+
+  /** grpc-java's part of a call that goes on. */
+  private static final class OpenCall extends ServerCall<byte[], byte[]> {
+    @Override
+    public void request(int messages) {
+      // The client has sent all it will.
+    }
+
+    @Override
+    public void sendHeaders(Metadata headers) {
+      // The tests look only at the messages.
+    }
+
+    @Override
+    public void sendMessage(byte[] message) {
+      throw new AssertionError("messages go to the stream");
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+      throw new AssertionError("the call goes on");
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return false;
+    }
+
+    @Override
+    public MethodDescriptor<byte[], byte[]> getMethodDescriptor() {
+      throw new AssertionError("nobody asks");
     }
   }
 }

@@ -1,0 +1,35 @@
+package dev.kelvin.api.etcd;
+
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.MessageLite;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/** A response of a gRPC stream that waits to be written. */
+interface StreamMessage {
+  /** Returns the number of bytes that {@link #writeTo} writes. */
+  int size();
+
+  /** Appends the response to a direct buffer that has room for it. */
+  void writeTo(ByteBuf buffer);
+
+  /** A response that is encoded only when it is written. */
+  record Unencoded(MessageLite message) implements StreamMessage {
+    @Override
+    public int size() {
+      return message.getSerializedSize();
+    }
+
+    @Override
+    public void writeTo(ByteBuf buffer) {
+      int start = buffer.writerIndex();
+      try {
+        message.writeTo(CodedOutputStream.newInstance(buffer.nioBuffer(start, size())));
+      } catch (IOException e) {
+        throw new UncheckedIOException("a buffer of the computed size overflowed", e);
+      }
+      buffer.writerIndex(start + size());
+    }
+  }
+}
