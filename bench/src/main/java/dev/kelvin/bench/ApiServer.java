@@ -31,7 +31,6 @@ final class ApiServer implements AutoCloseable {
   private final List<String> command = new ArrayList<>();
   private final Path log;
   private final HttpClient http;
-  private final Thread killer = new Thread(this::kill, "api-server-end");
   private volatile Process process;
 
   /**
@@ -71,7 +70,6 @@ final class ApiServer implements AutoCloseable {
     } catch (GeneralSecurityException | OperatorCreationException e) {
       throw new IOException("cannot make certificates: " + e.getMessage(), e);
     }
-    Runtime.getRuntime().addShutdownHook(killer);
   }
 
   /** The name and the version of a program. */
@@ -173,6 +171,5 @@ final class ApiServer implements AutoCloseable {
   public void close() {
     kill();
     http.close();
-    Bench.forget(killer);
   }
 }

@@ -98,7 +98,7 @@ final class CompareCommand {
       return refuse(parent + " is in memory, where a sync costs nothing: name a disk with --dir");
     }
     Path data = Files.createTempDirectory(parent, "compare-");
-    var cleaner = new Thread(() -> cleanUp(data), "bench-cleaner");
+    var cleaner = new Thread(() -> abort(data), "bench-cleaner");
     Runtime.getRuntime().addShutdownHook(cleaner);
     try {
       var verdicts = compare(etcd.get(), KelvinCluster.launcher(checkout.get()), data);
@@ -211,11 +211,16 @@ final class CompareCommand {
       kelvins.close();
     }
     if (given.flag("--standing")) {
-      var etcds = found(new EtcdCluster(etcd, data.resolve("etcd-standing")));
-      var kelvins = found(new KelvinCluster(kelvin, data.resolve("kelvin-standing")));
-      Standing.run(etcds, kelvins, rounds, firstWarmUp, verdicts, out);
-      etcds.close();
-      kelvins.close();
+      for (var pattern : Watchers.Pattern.values()) {
+        var etcds = found(new EtcdCluster(etcd, data.resolve("etcd-" + pattern)));
+        var kelvins = found(new KelvinCluster(kelvin, data.resolve("kelvin-" + pattern)));
+        Standing.watchers(pattern, etcds, kelvins, rounds, firstWarmUp, verdicts, out);
+        if (pattern == Watchers.Pattern.OWN_KEYS) {
+          Standing.leases(etcds, kelvins, verdicts, out);
+        }
+        etcds.close();
+        kelvins.close();
+      }
     }
     if (given.flag("--cache")) {
       var etcds = found(new EtcdCluster(etcd, data.resolve("etcd-cache")));
@@ -264,6 +269,12 @@ final class CompareCommand {
   private static int refuse(String why) {
     System.err.println("kelvin-bench: " + why);
     return 2;
+  }
+
+  /** After Ctrl-C or a kill: also ends the programs that put load on the nodes. */
+  private void abort(Path data) {
+    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+    cleanUp(data);
   }
 
   /** Stops the nodes that this run started, and deletes their data. */

@@ -20,7 +20,6 @@ public final class Standing {
   private final List<Watchers.Result> rounds = new ArrayList<>();
   private Watchers watchers;
   private double watchersMib;
-  private Leases.Result leases;
 
   private Standing(LocalCluster cluster) {
     this.cluster = cluster;
@@ -33,7 +32,8 @@ public final class Standing {
    *
    * @param firstWarmUp the warm-up of each cluster before the first round
    */
-  static void run(
+  static void watchers(
+      Watchers.Pattern pattern,
       LocalCluster etcd,
       LocalCluster kelvin,
       int rounds,
@@ -44,10 +44,10 @@ public final class Standing {
     var first = new Standing(etcd);
     var second = new Standing(kelvin);
     for (var side : List.of(first, second)) {
-      progress.printf("%s: making %d watchers%n", side.cluster.title(), Watchers.WATCHERS);
+      progress.printf("%s: making %s%n", side.cluster.title(), pattern.title);
       progress.flush();
       double before = Comparison.largestMib(side.cluster);
-      side.watchers = new Watchers(side.connections);
+      side.watchers = new Watchers(side.connections, pattern);
       side.watchersMib = Comparison.largestMib(side.cluster) - before;
       side.watchers.run(firstWarmUp, Duration.ofMillis(1), side.cluster.pids());
     }
@@ -63,19 +63,16 @@ public final class Standing {
     }
     for (var side : List.of(first, second)) {
       side.watchers.close();
-      progress.printf("%s: granting and renewing leases%n", side.cluster.title());
-      progress.flush();
-      side.leases = Leases.run(side.cluster, side.connections);
       side.connections.close();
     }
-    judge(first, second, verdicts);
+    judge(pattern, first, second, verdicts);
   }
 
-  private static void judge(Standing etcd, Standing kelvin, Verdicts verdicts) {
-    var watching = "%,d watchers on %d streams".formatted(Watchers.WATCHERS, Watchers.STREAMS);
+  private static void judge(
+      Watchers.Pattern pattern, Standing etcd, Standing kelvin, Verdicts verdicts) {
     verdicts.shown(
-        watching + ", MiB more in the largest node", etcd.watchersMib, kelvin.watchersMib, 0);
-    watching += ", %,d puts/s: ".formatted(Watchers.RATE);
+        pattern.title + ", MiB more in the largest node", etcd.watchersMib, kelvin.watchersMib, 0);
+    var watching = "%s, %,d puts/s: ".formatted(pattern.title, pattern.putsPerSecond);
     verdicts.shown(watching + "delivery p50, ms", etcd.millis(50), kelvin.millis(50), 2);
     verdicts.atMost(watching + "delivery p99, ms", etcd.millis(99), kelvin.millis(99), 0.6, 2);
     verdicts.atMost(
@@ -85,9 +82,15 @@ public final class Standing {
         0.6,
         2);
     verdicts.none(watching + "events missing", etcd.missing(), kelvin.missing());
+  }
+
+  /** Measures the leases of two clusters, and adds the results to {@code verdicts}. */
+  static void leases(
+      LocalCluster etcd, LocalCluster kelvin, Verdicts verdicts, PrintWriter progress)
+      throws InterruptedException {
+    var ofEtcd = leases(etcd, progress);
+    var ofKelvin = leases(kelvin, progress);
     var leases = "%,d leases: ".formatted(Leases.LEASES);
-    var ofEtcd = etcd.leases;
-    var ofKelvin = kelvin.leases;
     verdicts.shown(
         leases + "granted per second",
         ofEtcd.granted().perSecond(),
@@ -110,6 +113,15 @@ public final class Standing {
         1);
     verdicts.shown(leases + "MiB more in the largest node", ofEtcd.mib(), ofKelvin.mib(), 0);
     verdicts.none(leases + "failed", ofEtcd.failed(), ofKelvin.failed());
+  }
+
+  private static Leases.Result leases(LocalCluster cluster, PrintWriter progress)
+      throws InterruptedException {
+    progress.printf("%s: granting and renewing leases%n", cluster.title());
+    progress.flush();
+    try (var connections = cluster.connect(CONNECTIONS)) {
+      return Leases.run(cluster, connections);
+    }
   }
 
   private double millis(double percentile) {

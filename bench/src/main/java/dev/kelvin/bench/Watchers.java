@@ -7,6 +7,7 @@ import dev.kelvin.proto.etcdserverpb.WatchCreateRequest;
 import dev.kelvin.proto.etcdserverpb.WatchGrpc;
 import dev.kelvin.proto.etcdserverpb.WatchRequest;
 import dev.kelvin.proto.etcdserverpb.WatchResponse;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -21,18 +22,32 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.ConcurrentHistogram;
 
 /**
- * Measures how fast events reach many watchers on many streams. Each watcher watches its own key,
- * and puts change these keys at a fixed rate. A value contains the time when its put was due, and
- * the measured time begins there.
+ * Measures how fast events reach many watchers on many streams. Puts change the watched keys at a
+ * fixed rate. A value contains the time when its put was due, and the measured time begins there.
  */
 final class Watchers implements AutoCloseable {
   static final int WATCHERS = 10_000;
   static final int STREAMS = 100;
-  static final int RATE = 1000;
   private static final int KEY_LENGTH = 16;
   private static final int VALUE_LENGTH = 128;
   private static final long PATIENCE_SECONDS = 60;
   private static final long LONGEST_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** What the watchers watch. */
+  enum Pattern {
+    ONE_KEY("%,d watchers of one key on %d streams", 1, 10),
+    OWN_KEYS("%,d watchers on %d streams", WATCHERS, 1000);
+
+    final String title;
+    final int keys;
+    final int putsPerSecond;
+
+    Pattern(String title, int keys, int putsPerSecond) {
+      this.title = title.formatted(WATCHERS, STREAMS);
+      this.keys = keys;
+      this.putsPerSecond = putsPerSecond;
+    }
+  }
 
   /**
    * @param delivery the time from when a put was due until its event arrived, in nanoseconds
@@ -46,6 +61,7 @@ final class Watchers implements AutoCloseable {
   }
 
   private final Connections connections;
+  private final Pattern pattern;
   private final List<StreamObserver<WatchRequest>> streams = new ArrayList<>();
   private final CountDownLatch created = new CountDownLatch(WATCHERS);
   private final LongAdder events = new LongAdder();
@@ -53,8 +69,9 @@ final class Watchers implements AutoCloseable {
   private volatile Throwable failure;
 
   /** Creates all watchers, and waits until the server has confirmed them. */
-  Watchers(Connections connections) throws InterruptedException {
+  Watchers(Connections connections, Pattern pattern) throws InterruptedException {
     this.connections = connections;
+    this.pattern = pattern;
     for (int i = 0; i < STREAMS; i++) {
       streams.add(WatchGrpc.newStub(connections.get(i)).watch(new Told()));
     }
@@ -63,7 +80,7 @@ final class Watchers implements AutoCloseable {
           .get(i % STREAMS)
           .onNext(
               WatchRequest.newBuilder()
-                  .setCreateRequest(WatchCreateRequest.newBuilder().setKey(key(i)))
+                  .setCreateRequest(WatchCreateRequest.newBuilder().setKey(key(i % pattern.keys)))
                   .build());
     }
     if (!created.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
@@ -71,8 +88,8 @@ final class Watchers implements AutoCloseable {
     }
   }
 
-  private static ByteString key(int watcher) {
-    return ByteString.copyFrom(Template.key(watcher, KEY_LENGTH));
+  private static ByteString key(int number) {
+    return ByteString.copyFrom(Template.key(number, KEY_LENGTH));
   }
 
   /** Receives the responses of one stream. */
@@ -112,12 +129,13 @@ final class Watchers implements AutoCloseable {
     return new Result(delivery, missing, cores);
   }
 
-  /** Puts keys for the given time. Returns the number of puts whose event did not arrive. */
+  /** Puts keys for the given time. Returns the number of events that did not arrive. */
   private long put(Duration length) {
     long before = events.sum();
     var failed = new AtomicLong();
-    var schedule = new Schedule(System.nanoTime(), RATE);
-    long puts = length.toMillis() * RATE / 1000;
+    var schedule = new Schedule(System.nanoTime(), pattern.putsPerSecond);
+    long puts = length.toMillis() * pattern.putsPerSecond / 1000;
+    int eventsPerPut = WATCHERS / pattern.keys;
     for (long i = 0; i < puts; i++) {
       long due = schedule.intended(i);
       Pause.until(due);
@@ -125,23 +143,25 @@ final class Watchers implements AutoCloseable {
       KVGrpc.newStub(connections.get((int) (i % connections.size())))
           .put(
               PutRequest.newBuilder()
-                  .setKey(key(ThreadLocalRandom.current().nextInt(WATCHERS)))
+                  .setKey(key(ThreadLocalRandom.current().nextInt(pattern.keys)))
                   .setValue(ByteString.copyFrom(value))
                   .build(),
               new Answer<>(_ -> {}, failed::incrementAndGet));
     }
     long patience = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-    while (events.sum() - before + failed.get() < puts && System.nanoTime() < patience) {
+    while (events.sum() - before < (puts - failed.get()) * eventsPerPut
+        && System.nanoTime() < patience) {
       LockSupport.parkNanos(1_000_000);
     }
     if (failure != null) {
       throw new IllegalStateException("a watch failed: " + failure.getMessage(), failure);
     }
-    return puts - (events.sum() - before);
+    return puts * eventsPerPut - (events.sum() - before);
   }
 
   @Override
   public void close() {
-    streams.forEach(StreamObserver::onCompleted);
+    // A stream that the client only closes would go on getting events.
+    streams.forEach(stream -> stream.onError(Status.CANCELLED.asException()));
   }
 }
