@@ -4,16 +4,25 @@ import com.google.protobuf.CodedOutputStream;
 import dev.kelvin.proto.etcdserverpb.WatchResponse;
 import dev.kelvin.proto.mvccpb.Event;
 import io.netty.buffer.ByteBuf;
+import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * Encodes the events for all watches of a node. Watches that get the same events get them one after
- * the other, and their responses differ only in the watch ID. So the rest is encoded once, and the
- * responses share it. Thread-safe.
+ * Encodes the events for all watches of a node. The responses with the same events differ only in
+ * the watch ID. So the rest is encoded once, and the responses share it. Thread-safe.
  */
 final class EventEncoder {
   /** Field number and wire type (varint) of the watch ID. */
   private static final int WATCH_ID_TAG = WatchResponse.WATCH_ID_FIELD_NUMBER << 3;
+
+  /**
+   * The most encodings that are kept. Watches of one range take turns, and each can get several
+   * responses in its turn, with or without previous values.
+   */
+  private static final int MAX_RECENT = 16;
+
+  /** The most bytes that are kept beside the newest encoding. */
+  private static final int MAX_RECENT_BYTES = 2 << 20;
 
   /**
    * @param bytes the response without a watch ID
@@ -52,25 +61,35 @@ final class EventEncoder {
   }
 
   private final ResponseEncoder answers;
-  private volatile Encoded last;
+
+  /** The newest comes first. */
+  private final ArrayDeque<Encoded> recent = new ArrayDeque<>();
+
+  private long recentBytes;
 
   EventEncoder(ResponseEncoder answers) {
     this.answers = answers;
   }
 
   /** The parameters are those of {@link dev.kelvin.watch.WatchSink#events}. */
-  StreamMessage response(long watch, long revision, List<Event> events, boolean more) {
-    var encoded = last;
-    if (encoded == null || !encoded.isOf(revision, events, more)) {
-      var response =
-          WatchResponse.newBuilder()
-              .setHeader(answers.header(revision))
-              .addAllEvents(events)
-              .setFragment(more)
-              .build();
-      encoded = new Encoded(revision, response.getEventsList(), more, response.toByteArray());
-      last = encoded;
+  synchronized StreamMessage response(long watch, long revision, List<Event> events, boolean more) {
+    for (var encoded : recent) {
+      if (encoded.isOf(revision, events, more)) {
+        return new Response(encoded.bytes, watch);
+      }
     }
-    return new Response(encoded.bytes, watch);
+    while (recent.size() == MAX_RECENT || recentBytes > MAX_RECENT_BYTES) {
+      recentBytes -= recent.removeLast().bytes.length;
+    }
+    var response =
+        WatchResponse.newBuilder()
+            .setHeader(answers.header(revision))
+            .addAllEvents(events)
+            .setFragment(more)
+            .build();
+    var bytes = response.toByteArray();
+    recent.addFirst(new Encoded(revision, response.getEventsList(), more, bytes));
+    recentBytes += bytes.length;
+    return new Response(bytes, watch);
   }
 }

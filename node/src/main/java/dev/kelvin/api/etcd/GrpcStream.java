@@ -70,6 +70,11 @@ final class GrpcStream {
     tracer = counting;
   }
 
+  /** Whether the stream is open, and the headers of the response were not written yet. */
+  boolean awaitsHeaders() {
+    return !stream.isHeadersSent() && !stream.isResetSent() && stream.state().localSideOpen();
+  }
+
   /** Sends messages with their prefixes, as {@link DirectResponses#data} does. */
   ChannelFuture write(ByteBuf messages, int count) {
     tracer.sent(count, messages.readableBytes() - count * DirectResponses.PREFIX);

@@ -14,8 +14,7 @@ import java.util.concurrent.Executor;
  * into one buffer. grpc-java would take a buffer, a command and a promise for each of them, which
  * costs more than the response itself. It still writes the headers and the trailers.
  *
- * <p>grpc-java writes in a task of the event loop. Each write here is a later task, so the headers,
- * the responses and the trailers keep their order. Confined to the event loop of the connection.
+ * <p>Confined to the event loop of the connection.
  */
 final class MessageWriter {
   /** With so many unwritten bytes, the stream takes no further response. */
@@ -66,15 +65,19 @@ final class MessageWriter {
 
   /** Ends the call after the responses that were added. */
   void close(Status status) {
-    loop.execute(
-        () -> {
-          if (!call.isCancelled()) {
-            call.close(status, new Metadata());
-          }
-        });
+    if (!batch.isEmpty()) {
+      loop.execute(() -> close(status));
+    } else if (!call.isCancelled()) {
+      call.close(status, new Metadata());
+    }
   }
 
   private void write() {
+    if (wire.awaitsHeaders()) {
+      // grpc-java writes them in a task of its own. That task is late if another thread adds it.
+      loop.execute(this::write);
+      return;
+    }
     var responses = batch;
     int bytes = batchBytes;
     batch = new ArrayList<>();
@@ -105,11 +108,15 @@ final class MessageWriter {
 
   private ByteBuf encode(List<StreamMessage> responses, int bytes) {
     var buffer = wire.channel().alloc().directBuffer(bytes);
-    for (var response : responses) {
-      // The prefix: not compressed, and the length.
-      buffer.writeByte(0).writeInt(response.size());
-      response.writeTo(buffer);
+    try {
+      for (var response : responses) {
+        // The prefix: not compressed, and the length.
+        buffer.writeByte(0).writeInt(response.size());
+        response.writeTo(buffer);
+      }
+      return buffer.retain();
+    } finally {
+      buffer.release();
     }
-    return buffer;
   }
 }

@@ -61,16 +61,31 @@ class EventEncoderTest {
     assertDecoded(1, 6, true, first, second);
   }
 
-  @Test
-  void anEventForManyWatchesTakesItsMemoryOnce() {
-    var event = put(1_000_000);
-    encoder.response(0, 5, List.of(event), false);
+  /** Returns the bytes that were allocated for watches that each get these responses in turn. */
+  private long allocatedBytes(int watches, List<Event> responses) {
     var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long before = threads.getCurrentThreadAllocatedBytes();
-    for (int watch = 1; watch < 1_000; watch++) {
-      encoder.response(watch, 5, List.of(event), false);
+    for (int watch = 0; watch < watches; watch++) {
+      for (var event : responses) {
+        encoder.response(watch, 5, List.of(event), false);
+      }
     }
-    long bytes = threads.getCurrentThreadAllocatedBytes() - before;
-    assertTrue(bytes < 1_000_000, bytes + " bytes");
+    return threads.getCurrentThreadAllocatedBytes() - before;
+  }
+
+  @Test
+  void eventsForManyWatchesTakeTheirMemoryOnce() {
+    var responses = List.of(put(500_000), put(500_000), put(500_000));
+    allocatedBytes(1, responses);
+    long bytes = allocatedBytes(500, responses);
+    assertTrue(bytes < 500_000, bytes + " bytes");
+  }
+
+  @Test
+  void largeEncodingsAreNotKeptForLong() {
+    var responses = List.of(put(1_500_000), put(1_500_000), put(1_500_000));
+    allocatedBytes(1, responses);
+    long bytes = allocatedBytes(1, responses.subList(0, 1));
+    assertTrue(bytes > 1_500_000, bytes + " bytes");
   }
 }

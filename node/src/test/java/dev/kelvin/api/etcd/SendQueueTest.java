@@ -8,6 +8,8 @@ import dev.kelvin.proto.etcdserverpb.WatchGrpc;
 import dev.kelvin.proto.etcdserverpb.WatchRequest;
 import dev.kelvin.proto.etcdserverpb.WatchResponse;
 import io.grpc.CallOptions;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -77,13 +79,29 @@ class SendQueueTest extends DirectCallsFixture implements SendQueue.Owner {
         sent.stream().mapToLong(WatchResponse::getSerializedSize).sum(), meters.sentBytes());
   }
 
+  /** Holds the headers back, as grpc-java does while another thread uses its connection. */
+  private void delayHeaders() {
+    var prompt = watch;
+    watch =
+        (call, request) ->
+            prompt.startCall(
+                new SimpleForwardingServerCall<>(call) {
+                  @Override
+                  public void sendHeaders(Metadata headers) {
+                    loops.schedule(() -> call.sendHeaders(headers), 50, TimeUnit.MILLISECONDS);
+                  }
+                },
+                request);
+  }
+
   @Test
-  void anErrorComesAfterTheOnlyResponse() {
+  void aResponseAndAnErrorWaitForLateHeaders() {
     answer(
         responses -> {
           responses.add(response(1, 1));
           responses.end(Status.NOT_FOUND);
         });
+    delayHeaders();
     var received = call();
     assertEquals(response(1, 1), received.next());
     var end = assertThrows(StatusRuntimeException.class, received::next);

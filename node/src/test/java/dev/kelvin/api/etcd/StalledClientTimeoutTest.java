@@ -200,7 +200,7 @@ class StalledClientTimeoutTest {
   }
 
   /** grpc-java's part of a call that goes on. */
-  private static final class OpenCall extends ServerCall<byte[], byte[]> {
+  private final class OpenCall extends ServerCall<byte[], byte[]> {
     @Override
     public void request(int messages) {
       // The client has sent all it will.
@@ -208,7 +208,7 @@ class StalledClientTimeoutTest {
 
     @Override
     public void sendHeaders(Metadata headers) {
-      // The tests look only at the messages.
+      stream.headersSent(false);
     }
 
     @Override
