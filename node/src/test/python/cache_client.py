@@ -106,11 +106,14 @@ def main(name, address, endpoints):
     for patience in (1.9, 1.9, 5):
         begun = time.monotonic()
         expect("SET", OK, first.set(b"short", b"lived", 1))
-        expect("GET on another node", (OK, b"lived"), second.get(b"short"))
+        got = second.get(b"short")
+        if got == (NOT_FOUND, None) and time.monotonic() - begun >= 1:
+            continue
+        expect("GET on another node", (OK, b"lived"), got)
         if await_expiry(clients, b"short", begun, 1) < patience:
             break
     else:
-        raise AssertionError("keys live too long")
+        raise AssertionError("keys live too long, or are read too late")
 
     frames = [set_frame(b"key%d" % i, b"value%d" % i) for i in range(1000)]
     second.send(*frames)

@@ -77,6 +77,7 @@ class ChartsIT {
     shell.run(
         "helm install kelvin-operator %s/kelvin-operator-*.tgz --namespace %s --create-namespace --wait%s"
             .formatted(directory, Kubernetes.OPERATOR_NAMESPACE, Kubernetes.imageValues()));
+    Kubernetes.get().awaitOperator();
     shell.run("helm test kelvin-operator --namespace " + Kubernetes.OPERATOR_NAMESPACE);
     var namespace = SCENARIO.namespace();
     shell.run(

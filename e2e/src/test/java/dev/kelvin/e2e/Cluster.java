@@ -155,7 +155,11 @@ final class Cluster {
 
   /** Raft's term, as the leader tells it: each election and each transfer begins one. */
   long term() {
-    var said = etcdctl("endpoint status --write-out json");
+    return termAt(status().leader);
+  }
+
+  long termAt(String pod) {
+    var said = etcdctlAt(pod, "endpoint status --write-out json");
     var term = TERM.matcher(said);
     if (!term.find()) {
       throw new AssertionError("no term: " + said);

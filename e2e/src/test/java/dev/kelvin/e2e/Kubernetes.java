@@ -102,6 +102,12 @@ final class Kubernetes {
     shell.run(
         "helm upgrade --install %s charts/kelvin-operator --namespace %s --wait%s %s"
             .formatted(RELEASE, OPERATOR_NAMESPACE, imageValues(), values));
+    awaitOperator();
+  }
+
+  /** Helm 3 does not wait for pods that an update may leave unavailable, which are all of them. */
+  void awaitOperator() {
+    shell.run("kubectl rollout status deployment --timeout=5m --namespace " + OPERATOR_NAMESPACE);
   }
 
   /** As before the chart's first installation, but for the resource type, which it keeps. */

@@ -58,10 +58,15 @@ class LostPodsIT {
     var pods = CLUSTER.pods();
     long term = CLUSTER.term();
     Killer.kill(SCENARIO, before.leader());
+    var survivor = before.leader().equals("demo-0") ? "demo-1" : "demo-0";
+    Await.until(
+        "one was elected",
+        Duration.ofMinutes(1),
+        () -> CLUSTER.termAt(survivor),
+        now -> now > term);
     CLUSTER.awaitRestart(before.leader());
     CLUSTER.awaitSettled(3);
     assertEquals(pods, CLUSTER.pods(), "the kubelet starts it again");
-    Await.until("one was elected", Duration.ofMinutes(1), CLUSTER::term, now -> now > term);
     assertEquals(before.members(), CLUSTER.status().members());
   }
 

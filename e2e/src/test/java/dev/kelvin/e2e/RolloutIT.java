@@ -63,21 +63,23 @@ class RolloutIT {
 
   @Test
   void aMissingImageAndItsReversalReplaceOnlyOnePod() {
+    var checker = Checker.start(SCENARIO, "demo");
     var before = CLUSTER.status();
     var pods = new HashMap<>(CLUSTER.pods());
     int transfers = CLUSTER.events("LeaderMoved").size();
     var version = SCENARIO.kubectl("get kv/demo -o jsonpath={.spec.version}");
-    var checker = Checker.start(SCENARIO, "demo");
 
     CLUSTER.patch("{\"version\": \"no-such-version\"}");
     var stopped =
         CLUSTER.await(
             "the conditions say why",
-            status -> status.condition("Progressing").message().contains("ImagePull"));
+            status ->
+                status.condition("Progressing").message().contains("ImagePull")
+                    && status.is("Degraded")
+                    && status.condition("Degraded").reason().equals("PodsNotRunning")
+                    && status.is("Available")
+                    && status.readyReplicas() == 2);
     System.out.println("a bad image: " + stopped.condition("Progressing").message());
-    assertTrue(stopped.is("Degraded") && stopped.is("Available"), stopped.toString());
-    assertEquals("PodsNotRunning", stopped.condition("Degraded").reason());
-    assertEquals(2, stopped.readyReplicas());
 
     CLUSTER.patch("{\"version\": %s}".formatted(version.isEmpty() ? null : '"' + version + '"'));
     CLUSTER.awaitSettled(3);

@@ -103,7 +103,8 @@ class ServiceMonitorIT {
     Await.until(
         "the ServiceMonitors are: " + names,
         PATIENCE,
-        () -> SCENARIO.kubectl("get servicemonitor --output name"),
-        names::equals);
+        // The command fails until the API server lists the new type.
+        () -> SCENARIO.attempt("get servicemonitor --output name"),
+        new Shell.Said(0, names)::equals);
   }
 }

@@ -1,7 +1,6 @@
 package dev.kelvin.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.e2e.Cluster.Status;
@@ -85,6 +84,7 @@ class TroublesIT {
         spec: {maxUnavailable: 1, selector: {matchLabels: {app: shop}}}
         END
         """);
+    SCENARIO.kubectl("wait pdb/shop --for=jsonpath={.status.observedGeneration}=1 --timeout=1m");
     var own =
         "get serviceaccount/shop service/shop-client pdb/shop -o jsonpath='{.items[*].metadata}'";
     var before = SCENARIO.kubectl(own);
@@ -134,7 +134,7 @@ class TroublesIT {
             s ->
                 s.condition("Degraded").message().contains("KELVIN_MAX_TXN_OPS: must be a number"));
     assertEquals("PodsNotRunning", status.condition("Degraded").reason());
-    assertFalse(cluster.events("PodsNotRunning").isEmpty());
+    Await.until("an event", SECONDS, () -> cluster.events("PodsNotRunning"), all -> !all.isEmpty());
     SCENARIO.kubectl("delete kv quoted");
   }
 

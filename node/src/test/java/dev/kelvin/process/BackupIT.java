@@ -19,20 +19,20 @@ import dev.kelvin.proto.etcdserverpb.AlarmType;
 import dev.kelvin.proto.etcdserverpb.HashKVRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.kelvin.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.SnapshotRequest;
 import dev.kelvin.proto.etcdserverpb.SnapshotResponse;
-import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -158,7 +158,7 @@ class BackupIT {
     try (var restored = new NodeProcess(dir, "r1");
         var joined = new NodeProcess(dir, "r2")) {
       restored.start("--bootstrap", "--from-snapshot", file.toString()).awaitReady();
-      assertTrue(restored.output().contains("may wait for events in vain"), restored.output());
+      restored.awaitOutput("may wait for events in vain");
       assertEquals(revision, restored.status().getHeader().getRevision());
       assertEquals(hash(follower, revision), hash(restored, revision));
       var lease =
@@ -343,12 +343,17 @@ class BackupIT {
   @Test
   void slowSnapshotReadersAreLimitedAndLeaveNoFiles() throws Exception {
     var node = cluster.nodes.get(1);
-    var readers = new ArrayList<Context.CancellableContext>();
+    // A window that grows would let the whole snapshot pass.
+    var readers =
+        NettyChannelBuilder.forTarget(node.clientAddress())
+            .usePlaintext()
+            .flowControlWindow(65_535)
+            .build();
     for (int i = 0; i < 2; i++) {
-      var reader = Context.current().withCancellation();
-      readers.add(reader);
       // Takes the first part, and no more.
-      reader.call(() -> open(node).next());
+      MaintenanceGrpc.newBlockingStub(readers)
+          .snapshot(SnapshotRequest.getDefaultInstance())
+          .next();
     }
     var third = assertThrows(StatusRuntimeException.class, () -> open(node).next());
     assertEquals(Status.Code.RESOURCE_EXHAUSTED, third.getStatus().getCode());
@@ -358,7 +363,7 @@ class BackupIT {
     assertEquals(3, databases(node));
     Kv.put(node, "beside", "slow readers");
     assertEquals("slow readers", Kv.read(node, "beside"));
-    readers.forEach(reader -> reader.cancel(null));
+    readers.shutdownNow();
     node.await("their copies to go", Duration.ofSeconds(10), () -> databases(node) == 1);
     save(node, "after.db");
   }

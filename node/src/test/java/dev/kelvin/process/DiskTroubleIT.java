@@ -98,7 +98,7 @@ class DiskTroubleIT {
     for (var node : cluster.nodes) {
       node.await("puts work through " + node.name, PATIENCE, () -> puts(node, "again"));
     }
-    assertTrue(next.output().contains("disk has space again"), next.output());
+    next.awaitOutput("disk has space again");
     return next;
   }
 
@@ -129,8 +129,8 @@ class DiskTroubleIT {
         "catches up without a restart",
         PATIENCE,
         () -> follower.status().getRaftAppliedIndex() >= ahead);
-    assertTrue(follower.output().contains("the log has disk space again"), follower.output());
-    assertTrue(follower.output().contains("the store has disk space again"), follower.output());
+    follower.awaitOutput("the log has disk space again");
+    follower.awaitOutput("the store has disk space again");
   }
 
   @Test
@@ -177,12 +177,12 @@ class DiskTroubleIT {
           assertEquals(Status.Code.DEADLINE_EXCEEDED, e.getStatus().getCode());
         }
       }
-      assertTrue(node.output().contains("the log waits for space"), node.output());
+      node.awaitOutput("the log waits for space");
       awaitNoSpace(node);
       assertEquals(1, node.kv().range(Kv.range("before")).getCount());
       disk.free();
       node.await("puts work again", PATIENCE, () -> puts(node, "after"));
-      assertTrue(node.output().contains("the log has disk space again"), node.output());
+      node.awaitOutput("the log has disk space again");
       node.kill();
       node.start(SMALL).awaitReady();
       assertEquals(1, node.kv().range(Kv.range("after")).getCount());

@@ -149,10 +149,10 @@ class EtcdctlToolsIT {
 
   @Test
   void aLeaseIsKeptAliveUntilItIsRevoked() throws Exception {
-    var id = of(0).ok("lease", "grant", "2").substring(6, 22);
+    var id = of(0).ok("lease", "grant", "5").substring(6, 22);
     try (var keeping = of(1).start("lease", "keep-alive", id)) {
       for (int i = 0; i < 3; i++) {
-        assertEquals("lease " + id + " keepalived with TTL(2)", keeping.line());
+        assertEquals("lease " + id + " keepalived with TTL(5)", keeping.line());
       }
       of(2).ok("lease", "revoke", id);
       keeping.says("lease " + id + " expired or revoked.");

@@ -68,7 +68,7 @@ class MembershipIT {
       var fourth = cluster.add("n4").start("--join", cluster.nodes.get(1).peerAddress());
       fourth.awaitReady();
       assertEquals("join", Kv.read(fourth, "before"));
-      assertTrue(fourth.output().contains("caught up"), fourth.output());
+      fourth.awaitOutput("caught up");
       cluster.awaitEqualHashes();
     }
   }

@@ -109,7 +109,8 @@ class RestIT {
     var session = DocumentSession.read(DOCUMENT);
     assertTrue(session.size() > 10, "commands in " + DOCUMENT);
     for (var step : session) {
-      var command = step.command();
+      // The first watch of a node that has just started can take longer than a second.
+      var command = step.command().replace("--max-time 1 ", "--max-time 3 ");
       for (int i = 0; i < 3; i++) {
         var shown = "127.0.0.1:" + List.of("2381", "22381", "32381").get(i) + "/";
         command = command.replace(shown, cluster.nodes.get(i).httpAddress() + "/");

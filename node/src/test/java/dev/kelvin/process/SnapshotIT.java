@@ -73,7 +73,7 @@ class SnapshotIT {
         late.await("the snapshot", Duration.ofSeconds(60 + MIB / 5), () -> installs(late) > 0);
         writers.stop();
         assertEquals(0, writers.failedRequests.get(), "requests that failed for 5 s");
-        assertTrue(late.output().contains("what an interrupted snapshot had left"), late.output());
+        late.awaitOutput("what an interrupted snapshot had left");
         assertEquals(List.of(), writers.missing(late), "missing on " + late.name);
       }
       cluster.awaitEqualHashes();

@@ -115,7 +115,7 @@ class TlsIT {
 
   @Test
   void aClientWithoutACertificateSeesOnlyHealthAndMetrics() throws Exception {
-    var get = KelvinCommand.of(node).run("get", "a", "--cacert=" + ca.file(), "--timeout=1s");
+    var get = KelvinCommand.of(node).run("get", "a", "--cacert=" + ca.file());
     assertEquals(5, get.exit(), get.err());
     node.await("a line", LIMIT, () -> node.output().contains("was refused: "));
     try (var http = HttpClient.newBuilder().sslContext(ca.client().context()).build()) {

@@ -330,6 +330,11 @@ public abstract class ServerProcess implements AutoCloseable {
     awaitStarted("serving", limit, this::serves);
   }
 
+  /** Waits until the output contains a text. A server writes its log after it has acted. */
+  public final void awaitOutput(String text) {
+    await("the output " + text, START_LIMIT, () -> output().contains(text));
+  }
+
   private boolean serves() {
     var channel = channel(place.clientPort());
     // A connection that was refused would wait before its next attempt.
