@@ -64,16 +64,22 @@ final class PendingProposals {
   private final AtomicReferenceArray<Pending> slots;
   private final int mask;
   private final long maxBytes;
-  private final AtomicLong next = new AtomicLong(1);
+  private final AtomicLong next;
   private final AtomicLong bytes = new AtomicLong();
 
-  PendingProposals(int capacity, long maxBytes) {
+  /**
+   * @param incarnation as in {@link ReplicaConfig}. The numbers begin at a point that depends on
+   *     it, because a leader's refusal can still name a request of an earlier process.
+   */
+  PendingProposals(int capacity, long maxBytes, long incarnation) {
     if (Integer.bitCount(capacity) != 1) {
       throw new IllegalArgumentException("capacity must be a power of two, not " + capacity);
     }
     this.slots = new AtomicReferenceArray<>(capacity);
     this.mask = capacity - 1;
     this.maxBytes = maxBytes;
+    // The numbers stay above 0.
+    next = new AtomicLong((incarnation >>> 2) + 1);
   }
 
   /** Returns null if a limit is reached. */

@@ -70,7 +70,8 @@ public final class RaftReplica implements Replica, Transport.Receiver {
             random,
             events);
     mailbox = new Mailbox(config.maxRequests(), config.maxReads());
-    requests = new PendingProposals(config.maxRequests(), config.maxRequestBytes());
+    requests =
+        new PendingProposals(config.maxRequests(), config.maxRequestBytes(), config.incarnation());
     meter = new ReplicaMeter(requests::count);
     reads = new Reads(config.maxReads(), random.nextLong(), meter);
     this.transport = transport;

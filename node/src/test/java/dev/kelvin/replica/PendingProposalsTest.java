@@ -27,7 +27,7 @@ class PendingProposalsTest {
 
   @Test
   void aRequestIsTakenOnce() {
-    var requests = new PendingProposals(8, 1000);
+    var requests = new PendingProposals(8, 1000, 0);
     var pending = register(requests, 10);
     assertTrue(requests.contains(pending.request));
     assertEquals(pending, requests.take(pending.request));
@@ -37,7 +37,7 @@ class PendingProposalsTest {
 
   @Test
   void theNumberOfPendingRequestsIsLimited() {
-    var requests = new PendingProposals(4, 1000);
+    var requests = new PendingProposals(4, 1000, 0);
     var first = register(requests, 1);
     for (int i = 0; i < 3; i++) {
       assertNotNull(register(requests, 1));
@@ -49,7 +49,7 @@ class PendingProposalsTest {
 
   @Test
   void manyPendingRequestsInARowLeaveTheOtherSlotsUsable() {
-    var requests = new PendingProposals(64, 1000);
+    var requests = new PendingProposals(64, 1000, 0);
     for (int i = 0; i < 32; i++) {
       assertNotNull(register(requests, 1));
     }
@@ -62,7 +62,7 @@ class PendingProposalsTest {
 
   @Test
   void theBytesOfPendingRequestsAreLimited() {
-    var requests = new PendingProposals(64, 100);
+    var requests = new PendingProposals(64, 100, 0);
     var first = register(requests, 60);
     assertNull(register(requests, 60));
     assertNotNull(register(requests, 40));
@@ -72,7 +72,7 @@ class PendingProposalsTest {
 
   @Test
   void anOldNumberDoesNotFindTheRequestThatTookItsSlot() {
-    var requests = new PendingProposals(2, 1000);
+    var requests = new PendingProposals(2, 1000, 0);
     var first = register(requests, 1);
     requests.take(first.request);
     register(requests, 1);

@@ -15,6 +15,7 @@ import dev.kelvin.store.StateMachine.Snapshot;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.StoreConfig;
 import java.lang.reflect.Proxy;
+import java.util.Random;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -28,12 +29,16 @@ final class SimulatedMember implements AutoCloseable {
       DurableLog.create(disk, new LogConfig(64 << 10, 1 << 10), new HardState(1, LEADER, 0), 0, 0);
   final Store store = Store.open(new SimStoreDirectory(), StoreConfig.simulated());
 
+  private final Random incarnations = new Random(1);
+
   /**
+   * Returns the replica of a new process.
+   *
    * @param messages receives what the replica sends to other members
    */
   RaftReplica replica(Consumer<PeerMessage> messages) {
     return new RaftReplica(
-        ReplicaConfig.defaults(1, 77, 100),
+        ReplicaConfig.defaults(1, incarnations.nextLong(), 100),
         RaftConfig.defaults(1),
         log,
         store,
