@@ -34,7 +34,7 @@ final class WatchCall extends ServerCall.Listener<byte[]>
   private final RequestHandler requests;
   private final Access access;
   private final ResponseEncoder answers;
-  private final EventEncoder encoder;
+  private final WatchEncoder encoder;
   private final SendQueue outbox;
   private final int fragmentBytes;
   private WatchStream stream;
@@ -54,7 +54,7 @@ final class WatchCall extends ServerCall.Listener<byte[]>
       RequestHandler requests,
       Caller caller,
       ResponseEncoder answers,
-      EventEncoder encoder,
+      WatchEncoder encoder,
       int fragmentBytes) {
     this.call = call;
     this.executor = executor;

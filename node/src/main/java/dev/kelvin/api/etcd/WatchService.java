@@ -18,7 +18,7 @@ final class WatchService {
   private final Node node;
   private final RequestHandler requests;
   private final ResponseEncoder answers;
-  private final EventEncoder encoder;
+  private final WatchEncoder encoder;
   private final EventLoops eventLoops;
   private final StreamSettings settings;
   private final int answerBytes;
@@ -40,7 +40,7 @@ final class WatchService {
     this.node = node;
     this.requests = requests;
     this.answers = answers;
-    encoder = new EventEncoder(answers);
+    encoder = new WatchEncoder(answers);
     this.eventLoops = eventLoops;
     this.settings = settings;
     this.answerBytes = answerBytes;

@@ -14,9 +14,9 @@ import java.lang.management.ManagementFactory;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class EventEncoderTest {
+class WatchEncoderTest {
   private final ResponseEncoder answers = new ResponseEncoder(new FakeNode());
-  private final EventEncoder encoder = new EventEncoder(answers);
+  private final WatchEncoder encoder = new WatchEncoder(answers);
 
   private static Event put(int valueBytes) {
     var value = ByteString.copyFrom(new byte[valueBytes]);

@@ -11,7 +11,7 @@ import java.util.List;
  * Encodes the events for all watches of a node. The responses with the same events differ only in
  * the watch ID. So the rest is encoded once, and the responses share it. Thread-safe.
  */
-final class EventEncoder {
+final class WatchEncoder {
   /** Field number and wire type (varint) of the watch ID. */
   private static final int WATCH_ID_TAG = WatchResponse.WATCH_ID_FIELD_NUMBER << 3;
 
@@ -67,7 +67,7 @@ final class EventEncoder {
 
   private long recentBytes;
 
-  EventEncoder(ResponseEncoder answers) {
+  WatchEncoder(ResponseEncoder answers) {
     this.answers = answers;
   }
 
