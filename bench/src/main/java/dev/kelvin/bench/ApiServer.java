@@ -99,7 +99,8 @@ final class ApiServer implements AutoCloseable {
     all.addAll(List.of(options));
     try {
       process =
-          new ProcessBuilder(all).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+          Programs.start(
+              new ProcessBuilder(all).redirectErrorStream(true).redirectOutput(log.toFile()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -98,7 +98,7 @@ final class CompareCommand {
       return refuse(parent + " is in memory, where a sync costs nothing: name a disk with --dir");
     }
     Path data = Files.createTempDirectory(parent, "compare-");
-    var cleaner = new Thread(() -> abort(data), "bench-cleaner");
+    var cleaner = new Thread(() -> cleanUp(data), "bench-cleaner");
     Runtime.getRuntime().addShutdownHook(cleaner);
     try {
       var verdicts = compare(etcd.get(), KelvinCluster.launcher(checkout.get()), data);
@@ -269,12 +269,6 @@ final class CompareCommand {
   private static int refuse(String why) {
     System.err.println("kelvin-bench: " + why);
     return 2;
-  }
-
-  /** After Ctrl-C or a kill: also ends the programs that put load on the nodes. */
-  private void abort(Path data) {
-    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
-    cleanUp(data);
   }
 
   /** Stops the nodes that this run started, and deletes their data. */

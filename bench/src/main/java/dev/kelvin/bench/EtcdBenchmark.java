@@ -150,7 +150,8 @@ final class EtcdBenchmark {
     try {
       // The error stream contains only a progress bar.
       var process =
-          new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+          Programs.start(
+              new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD));
       var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       process.waitFor();
       return output;

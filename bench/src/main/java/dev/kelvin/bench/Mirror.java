@@ -54,10 +54,10 @@ final class Mirror extends KVGrpc.KVImplBase implements AutoCloseable {
   void run() {
     try {
       var process =
-          ServerProcess.command(command)
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .redirectError(ProcessBuilder.Redirect.INHERIT)
-              .start();
+          Programs.start(
+              ServerProcess.command(command)
+                  .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                  .redirectError(ProcessBuilder.Redirect.INHERIT));
       try {
         CompletableFuture.anyOf(complete, process.onExit()).join();
         if (!complete.isDone()) {
