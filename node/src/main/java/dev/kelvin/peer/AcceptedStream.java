@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -26,6 +27,7 @@ final class AcceptedStream implements StreamObserver<Outgoing>, FrameStream {
   /** Null until a Hello was accepted. */
   private HelloResult greeting;
 
+  private Optional<DirectStream> direct = Optional.empty();
   private PeerMeter meter;
   private boolean open = true;
   private Runnable changed = () -> {};
@@ -70,6 +72,8 @@ final class AcceptedStream implements StreamObserver<Outgoing>, FrameStream {
     }
     greeting = answer;
     meter = meters.of(hello.getFrom());
+    direct = DirectStreams.reading();
+    direct.ifPresent(stream -> stream.receive(Outgoing.parser(), this::onNext));
     answers.onNext(
         Welcome.newBuilder()
             .setFormat(answer.format())
@@ -103,7 +107,8 @@ final class AcceptedStream implements StreamObserver<Outgoing>, FrameStream {
 
   @Override
   public void send(ByteString frame) {
-    answers.onNext(Welcome.newBuilder().setFrame(frame).build());
+    var message = Welcome.newBuilder().setFrame(frame).build();
+    direct.ifPresentOrElse(to -> to.send(message, answers::onNext), () -> answers.onNext(message));
   }
 
   void end(Status why) {

@@ -10,7 +10,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -265,7 +264,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     return channels
         .to(address)
         .eventLoopGroup(loop)
-        .channelType(NioSocketChannel.class)
+        .channelFactory(DirectStreams::ofClient)
         // A pod that was moved has a new address. The timeout limits how long the old one is tried.
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
         .directExecutor()

@@ -175,11 +175,7 @@ final class PeerLink {
             if (opened == null) {
               welcome(attempt, message);
             } else {
-              // If the other member is not admitted any more, it gets the reason on the stream that
-              // it opens itself.
-              delivery
-                  .deliver(other, hello.getFrom(), message.getFrame(), meter)
-                  .ifPresent(_ -> meter.receiveFailed());
+              receive(message);
             }
           }
 
@@ -200,6 +196,8 @@ final class PeerLink {
 
   private void welcome(ClientCall<Outgoing, Welcome> stream, Welcome message) {
     other = new PeerIdentity(hello.getClusterId(), hello.getTo(), message.getIncarnation());
+    var direct = DirectStreams.reading();
+    direct.ifPresent(from -> from.receive(Welcome.parser(), this::receive));
     opened =
         new FrameStream() {
           @Override
@@ -214,13 +212,23 @@ final class PeerLink {
 
           @Override
           public void send(ByteString frame) {
-            stream.sendMessage(Outgoing.newBuilder().setFrame(frame).build());
+            var part = Outgoing.newBuilder().setFrame(frame).build();
+            direct.ifPresentOrElse(
+                to -> to.send(part, stream::sendMessage), () -> stream.sendMessage(part));
           }
         };
     acceptedLast = false;
     backoffMillis = FIRST_BACKOFF_MILLIS;
     loop.execute(() -> probe(stream));
     changed();
+  }
+
+  private void receive(Welcome message) {
+    // If the other member is not admitted any more, it gets the reason on the stream that it opens
+    // itself.
+    delivery
+        .deliver(other, hello.getFrom(), message.getFrame(), meter)
+        .ifPresent(_ -> meter.receiveFailed());
   }
 
   /** Measures the round-trip time every {@link #PROBE_SECONDS} seconds while this stream exists. */

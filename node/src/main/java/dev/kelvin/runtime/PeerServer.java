@@ -6,6 +6,7 @@ import dev.kelvin.group.RaftGroup;
 import dev.kelvin.lease.LeasePeerService;
 import dev.kelvin.membership.JoinService;
 import dev.kelvin.peer.CallOrigin;
+import dev.kelvin.peer.DirectStreams;
 import dev.kelvin.peer.GrpcTransport;
 import dev.kelvin.peer.MessageDelivery;
 import dev.kelvin.peer.PeerAddress;
@@ -15,7 +16,6 @@ import dev.kelvin.proto.peer.JoinRequest;
 import dev.kelvin.proto.peer.JoinResponse;
 import dev.kelvin.transport.PortTls;
 import io.grpc.Server;
-import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoopGroup;
@@ -75,7 +75,7 @@ final class PeerServer implements AutoCloseable {
             .bossEventLoopGroup(loops)
             .workerEventLoopGroup(loops)
             .channelType(NioServerSocketChannel.class)
-            .protocolNegotiator(tls.before(InternalProtocolNegotiators.serverPlaintext()))
+            .protocolNegotiator(tls.before(DirectStreams.ofServer()))
             .directExecutor()
             .flowControlWindow(8 << 20)
             .maxInboundMessageSize(GrpcTransport.MAX_INBOUND_BYTES)

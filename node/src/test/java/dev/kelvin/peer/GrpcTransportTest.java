@@ -1,10 +1,13 @@
 package dev.kelvin.peer;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.peer.PeerMessage.Consensus;
+import dev.kelvin.peer.PeerMessage.Forward;
 import dev.kelvin.raft.Membership;
 import dev.kelvin.raft.Message.Heartbeat;
 import dev.kelvin.raft.Message.InstallSnapshot;
@@ -15,6 +18,8 @@ import dev.kelvin.store.StateMachine.Snapshot;
 import dev.kelvin.transport.PortTls;
 import io.grpc.Server;
 import io.grpc.Status;
+import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
+import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
@@ -23,10 +28,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -38,11 +45,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages between two members over real connections. */
 class GrpcTransportTest {
   private static final long CLUSTER = 7;
   private static final int AFTERWARDS = 1_000;
+  private static final int WINDOW_BYTES = 64 << 10;
 
   /** Where nobody listens: what a pod's name leads to while it is known nowhere yet. */
   private static final PeerAddress NOWHERE = new PeerAddress("nowhere.invalid", 1);
@@ -68,7 +78,10 @@ class GrpcTransportTest {
     final AtomicInteger refusals = new AtomicInteger();
     volatile Status refusal;
 
-    Node(long member) throws IOException {
+    /** The number of messages that grpc-java has passed on. */
+    final AtomicInteger throughGrpc = new AtomicInteger();
+
+    Node(long member, ProtocolNegotiator negotiator) throws IOException {
       this.member = member;
       var meters = new PeerMeters();
       var delivery = new MessageDelivery(this, () -> this);
@@ -87,6 +100,8 @@ class GrpcTransportTest {
               .bossEventLoopGroup(loops)
               .workerEventLoopGroup(loops)
               .channelType(NioServerSocketChannel.class)
+              .protocolNegotiator(negotiator)
+              .flowControlWindow(WINDOW_BYTES)
               .directExecutor()
               .intercept(new CallOrigin())
               .addService(
@@ -127,6 +142,10 @@ class GrpcTransportTest {
 
     @Override
     public void receive(PeerMessage message) {
+      if (StackWalker.getInstance()
+          .walk(calls -> calls.anyMatch(call -> call.getClassName().endsWith("MessageDeframer")))) {
+        throughGrpc.incrementAndGet();
+      }
       received.add(message);
     }
 
@@ -149,7 +168,11 @@ class GrpcTransportTest {
   }
 
   private Node node(long member) throws IOException {
-    var node = new Node(member);
+    return node(member, DirectStreams.ofServer());
+  }
+
+  private Node node(long member, ProtocolNegotiator negotiator) throws IOException {
+    var node = new Node(member, negotiator);
     nodes.add(node);
     return node;
   }
@@ -203,6 +226,73 @@ class GrpcTransportTest {
 
     talks(first, second);
     talks(second, first);
+  }
+
+  /** Opens one stream, from the first member to the second. */
+  private static void connect(Node client, Node server) throws InterruptedException {
+    client.reaches(server, true);
+    server.reaches(client, false);
+    talks(client, server);
+    talks(server, client);
+  }
+
+  private static Forward forward(Node from, Node to, long number, byte[] command) {
+    return new Forward(from.member, to.member, 1, false, new long[] {number}, List.of(command));
+  }
+
+  /** Checks that a message is the next one to arrive, apart from those of {@link #talks}. */
+  private static void arrives(Forward sent, Node to) throws InterruptedException {
+    PeerMessage arrived;
+    do {
+      arrived = to.received.poll(30, TimeUnit.SECONDS);
+    } while (arrived instanceof Consensus);
+    var got = assertInstanceOf(Forward.class, arrived);
+    assertArrayEquals(sent.requests(), got.requests());
+    assertArrayEquals(sent.commands().getFirst(), got.commands().getFirst());
+  }
+
+  /** Together, they take more than the windows of flow control. */
+  @Test
+  void shortMessagesPassWithoutGrpcJava() throws Exception {
+    var nodes = List.of(node(1), node(2));
+    connect(nodes.getFirst(), nodes.getLast());
+    for (var way : List.of(nodes, nodes.reversed())) {
+      var to = way.getLast();
+      for (int i = 0; i < 1_000; i++) {
+        var message = forward(way.getFirst(), to, i, new byte[10_000]);
+        way.getFirst().transport.send(message);
+        arrives(message, to);
+      }
+      assertTrue(to.throughGrpc.get() < 10, to.throughGrpc + " messages");
+    }
+  }
+
+  /** A server without direct streams is one of an earlier release. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void messagesOfAllSizesKeepTheirOrder(boolean direct) throws Exception {
+    var negotiator =
+        direct ? DirectStreams.ofServer() : InternalProtocolNegotiators.serverPlaintext();
+    var nodes = List.of(node(1), node(2, negotiator));
+    connect(nodes.getFirst(), nodes.getLast());
+    var random = new Random(1);
+    for (var way : List.of(nodes, nodes.reversed())) {
+      var sent = new ArrayDeque<Forward>();
+      for (int i = 0; i < 3_000; i++) {
+        // Some are about as long as a DATA frame.
+        int size = i % 7 == 0 ? 16_300 + random.nextInt(100) : random.nextInt(1 << i % 19);
+        var command = new byte[size];
+        random.nextBytes(command);
+        sent.add(forward(way.getFirst(), way.getLast(), i, command));
+        way.getFirst().transport.send(sent.getLast());
+        for (int left = random.nextInt(20); sent.size() > left; ) {
+          arrives(sent.remove(), way.getLast());
+        }
+      }
+      for (var message : sent) {
+        arrives(message, way.getLast());
+      }
+    }
   }
 
   @Test

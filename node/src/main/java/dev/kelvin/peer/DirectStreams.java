@@ -1,0 +1,110 @@
+package dev.kelvin.peer;
+
+import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
+import io.grpc.netty.InternalProtocolNegotiators;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.util.AsciiString;
+import io.netty.util.concurrent.FastThreadLocal;
+import java.util.Optional;
+
+/** Offers the DATA frames of a connection to its {@link DirectStream}s, before grpc-java. */
+public final class DirectStreams extends Http2FrameListenerDecorator {
+  private static final FastThreadLocal<DirectStream> READING = new FastThreadLocal<>();
+
+  private final Http2Connection connection;
+  private final Http2Connection.PropertyKey streams;
+
+  private DirectStreams(Http2ConnectionHandler handler) {
+    super(handler.decoder().frameListener());
+    connection = handler.connection();
+    streams = connection.newKey();
+  }
+
+  /** Returns the negotiator of a server whose connections have direct streams. */
+  public static ProtocolNegotiator ofServer() {
+    var plain = InternalProtocolNegotiators.serverPlaintext();
+    return new ProtocolNegotiator() {
+      @Override
+      public AsciiString scheme() {
+        return plain.scheme();
+      }
+
+      @Override
+      public ChannelHandler newHandler(GrpcHttp2ConnectionHandler handler) {
+        install(handler);
+        return plain.newHandler(handler);
+      }
+
+      @Override
+      public void close() {
+        plain.close();
+      }
+    };
+  }
+
+  /** Returns a new connection of a client, with direct streams. */
+  static Channel ofClient() {
+    var channel = new NioSocketChannel();
+    channel.pipeline().addFirst(new Installer());
+    return channel;
+  }
+
+  private static void install(Http2ConnectionHandler handler) {
+    handler.decoder().frameListener(new DirectStreams(handler));
+  }
+
+  /**
+   * Returns the stream of the message that grpc-java is passing to a call. It is empty if the
+   * message had to wait, for example for a client's call to finish its start.
+   */
+  static Optional<DirectStream> reading() {
+    return Optional.ofNullable(READING.get());
+  }
+
+  @Override
+  public int onDataRead(
+      ChannelHandlerContext context, int id, ByteBuf data, int padding, boolean end)
+      throws Http2Exception {
+    var stream = connection.stream(id);
+    DirectStream direct = stream.getProperty(streams);
+    if (direct == null) {
+      direct = new DirectStream(context, connection, stream);
+      stream.setProperty(streams, direct);
+    }
+    if (!end && direct.take(data)) {
+      return data.readableBytes() + padding;
+    }
+    READING.set(direct);
+    try {
+      return super.onDataRead(context, id, data, padding, end);
+    } finally {
+      READING.set(null);
+    }
+  }
+
+  /**
+   * Waits for the HTTP/2 handler of a client, which grpc-java adds after a TLS handshake. No DATA
+   * frame can arrive before that handler has sent a request.
+   */
+  private static final class Installer extends ChannelInboundHandlerAdapter {
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object bytes) {
+      var handler = context.pipeline().get(Http2ConnectionHandler.class);
+      if (handler != null) {
+        install(handler);
+        context.pipeline().remove(this);
+      }
+      context.fireChannelRead(bytes);
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package dev.kelvin.peer;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+
+/** Follows where gRPC messages begin in the bytes of a stream. */
+final class MessageBounds {
+  /** A message begins with a byte for compression, and four for its length. */
+  static final int PREFIX_BYTES = 5;
+
+  /** How much of the next prefix has passed. */
+  private int prefixBytes;
+
+  private int length;
+
+  /** How much of the current message is still to come. */
+  private long missingBytes;
+
+  /**
+   * Returns a message without its prefix, if the next bytes of the stream are exactly one
+   * uncompressed message. Otherwise returns null.
+   */
+  byte[] onlyMessage(ByteBuf next) {
+    int start = next.readerIndex();
+    int size = next.readableBytes() - PREFIX_BYTES;
+    boolean one =
+        prefixBytes == 0
+            && missingBytes == 0
+            && size >= 0
+            && next.getByte(start) == 0
+            && next.getInt(start + 1) == size;
+    return one ? ByteBufUtil.getBytes(next, start + PREFIX_BYTES, size) : null;
+  }
+
+  /** Notes the next bytes of the stream. Whole messages may be left out. */
+  void pass(ByteBuf next) {
+    int at = next.readerIndex();
+    while (at < next.writerIndex()) {
+      if (missingBytes > 0) {
+        int part = (int) Math.min(missingBytes, next.writerIndex() - at);
+        missingBytes -= part;
+        at += part;
+      } else {
+        // The four last bytes of the prefix shift all earlier ones out.
+        length = length << 8 | next.getUnsignedByte(at++);
+        if (++prefixBytes == PREFIX_BYTES) {
+          prefixBytes = 0;
+          missingBytes = Integer.toUnsignedLong(length);
+        }
+      }
+    }
+  }
+}
