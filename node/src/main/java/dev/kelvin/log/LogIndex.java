@@ -15,6 +15,7 @@ import java.util.List;
 final class LogIndex {
   private final long cacheBytes;
   private final ArrayDeque<Segment> segments = new ArrayDeque<>();
+  private long segmentBytes;
   private long baseIndex;
   private long last;
   // Run i has the term runTerm[i] and reaches from runStart[i] up to the next start. The first run
@@ -62,7 +63,7 @@ final class LogIndex {
   }
 
   synchronized long bytes() {
-    return segments.stream().mapToLong(s -> s.fileSize).sum();
+    return segmentBytes;
   }
 
   /** As {@link DurableLog#baseWithin}. */
@@ -88,6 +89,7 @@ final class LogIndex {
     List<Segment> old = List.copyOf(segments);
     segments.clear();
     segments.add(segment);
+    segmentBytes = segment.fileSize;
     baseIndex = segment.header.baseIndex();
     last = baseIndex;
     runs = 1;
@@ -100,6 +102,7 @@ final class LogIndex {
   synchronized void addSegment(Segment segment) {
     cutAfter(segment.header.baseIndex());
     segments.add(segment);
+    segmentBytes += segment.fileSize;
   }
 
   /**
@@ -210,7 +213,7 @@ final class LogIndex {
       evict(cacheFirst);
     }
     for (int i = 0; i < keep; i++) {
-      segments.removeFirst();
+      segmentBytes -= segments.removeFirst().fileSize;
     }
     return List.copyOf(order.subList(0, keep));
   }

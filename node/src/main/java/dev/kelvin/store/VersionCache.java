@@ -274,12 +274,8 @@ final class VersionCache {
         || at + HEADER + key.size() > SLAB) {
       return false;
     }
-    for (int i = 0; i < key.size(); i++) {
-      if (slab[at + HEADER + i] != key.byteAt(i)) {
-        return false;
-      }
-    }
-    return true;
+    int from = at + HEADER;
+    return Arrays.equals(slab, from, from + key.size(), key.toByteArray(), 0, key.size());
   }
 
   /** Returns null or a wrong version if the cache changes meanwhile. */
