@@ -194,12 +194,11 @@ final class CompareCommand {
     }
     if (alone == Section.LISTS) {
       var etcdctl = EtcdCluster.program(Mirror.PROGRAM).orElseThrow();
-      var kelvins = found(new KelvinCluster(kelvin, data.resolve("kelvin-lists")));
-      var ofKelvin = WholeLists.measure(kelvins, etcdctl, out);
-      kelvins.close();
       var etcds = found(new EtcdCluster(etcd, data.resolve("etcd-lists")));
-      WholeLists.measure(etcds, etcdctl, out).judge(ofKelvin, verdicts);
+      var kelvins = found(new KelvinCluster(kelvin, data.resolve("kelvin-lists")));
+      WholeLists.run(etcdctl, etcds, kelvins, rounds, verdicts, out);
       etcds.close();
+      kelvins.close();
     }
     if (alone == Section.API_SERVER) {
       var etcds = found(new EtcdCluster(etcd, data.resolve("etcd-objects")));

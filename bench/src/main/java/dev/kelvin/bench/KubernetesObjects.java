@@ -27,7 +27,11 @@ final class KubernetesObjects {
   private static final long STRIDE = 61_803;
 
   private static final int DATA_BYTES = 500;
-  private static final int WARM_UP_ROUNDS = 4;
+
+  /** Until then, Kelvin's compiler still works. */
+  private static final int WRITE_WARM_UPS = 8;
+
+  private static final int READ_WARM_UPS = 2;
   private static final int NAME_LENGTH = 16;
   private static final String OBJECTS = "/api/v1/namespaces/default/configmaps";
   private static final String KEY_PREFIX = "/registry/configmaps/default/";
@@ -42,12 +46,13 @@ final class KubernetesObjects {
       rounds. *Store CPU* is that of the three nodes together.
 
       - **Writes:** %d clients create %,d objects, update them and delete them. %d rounds of \
-      warm-up come first.
+      warm-up come first. Kelvin is slower than etcd in the first of them, while its code is compiled.
       - **List:** the API server runs without its watch cache, so each page comes from the store. \
       The objects were not written in the order of their names.
       - **Watch cache:** the time runs from the start of the API server until it answers a list \
-      from that cache."""
-          .formatted(ApiServer.PROGRAM, DATA_BYTES, CLIENTS, WRITTEN, WARM_UP_ROUNDS);
+      from that cache. This and the list have %d rounds of warm-up each."""
+          .formatted(
+              ApiServer.PROGRAM, DATA_BYTES, CLIENTS, WRITTEN, WRITE_WARM_UPS, READ_WARM_UPS);
 
   private enum Write {
     CREATE("POST"),
@@ -109,12 +114,10 @@ final class KubernetesObjects {
     for (var system : systems) {
       system.server.start();
     }
-    for (int round = -WARM_UP_ROUNDS; round < rounds; round++) {
+    for (int round = -WRITE_WARM_UPS; round < rounds; round++) {
       for (var write : Write.values()) {
         for (var system : systems) {
-          if (round == 0 && write == Write.CREATE) {
-            system.samples.clear();
-          }
+          system.samples.warmUp(round < 0);
           system.write(write);
         }
       }
@@ -123,14 +126,16 @@ final class KubernetesObjects {
       system.fill();
       system.server.start("--watch-cache=false");
     }
-    for (int round = 0; round < rounds; round++) {
+    for (int round = -READ_WARM_UPS; round < rounds; round++) {
       for (var system : systems) {
+        system.samples.warmUp(round < 0);
         system.list();
       }
     }
     systems.forEach(system -> system.server.kill());
-    for (int round = 0; round < rounds; round++) {
+    for (int round = -READ_WARM_UPS; round < rounds; round++) {
       for (var system : systems) {
+        system.samples.warmUp(round < 0);
         system.fillWatchCache();
       }
     }

@@ -22,6 +22,7 @@ final class Samples {
   private final Map<String, Row> rows = new LinkedHashMap<>();
   private final String system;
   private final PrintWriter progress;
+  private boolean warmUp;
 
   Samples(String system, PrintWriter progress) {
     this.system = system;
@@ -44,14 +45,17 @@ final class Samples {
   }
 
   private void add(String what, double number, Verdict verdict) {
-    rows.computeIfAbsent(what, _ -> new Row(verdict, new ArrayList<>())).numbers.add(number);
-    progress.printf("%-6s %s: %s%n", system, what, Table.plain(number, 2));
+    if (!warmUp) {
+      rows.computeIfAbsent(what, _ -> new Row(verdict, new ArrayList<>())).numbers.add(number);
+    }
+    var kind = warmUp ? " (warm-up)" : "";
+    progress.printf("%-6s %s: %s%s%n", system, what, Table.plain(number, 2), kind);
     progress.flush();
   }
 
-  /** Drops all numbers, for example those of a warm-up. */
-  void clear() {
-    rows.clear();
+  /** The numbers of a warm-up are shown as progress, and are in no row. */
+  void warmUp(boolean on) {
+    warmUp = on;
   }
 
   /** Adds the rows to {@code verdicts}. These samples are etcd's. */

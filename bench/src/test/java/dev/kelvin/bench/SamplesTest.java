@@ -9,8 +9,9 @@ import org.junit.jupiter.api.Test;
 class SamplesTest {
   private static Samples samples(double warmUp, double... rounds) {
     var samples = new Samples("any", new PrintWriter(Writer.nullWriter()));
+    samples.warmUp(true);
     samples.atLeast("rate", warmUp, 1, 0);
-    samples.clear();
+    samples.warmUp(false);
     for (double number : rounds) {
       samples.atLeast("rate", number, 1, 0);
       samples.atMost("time", number, 1, 0);
