@@ -201,17 +201,18 @@ final class SimNode implements Server {
 
   /** The process granted a vote. */
   void voted() {
+    if (afterVote != null) {
+      world.scheduler().after(1, this::dieOfVote);
+    }
+  }
+
+  /** Does nothing after {@link #calm}: nobody would start the process again. */
+  private void dieOfVote() {
     var then = afterVote;
     if (then != null) {
       afterVote = null;
-      world
-          .scheduler()
-          .after(
-              1,
-              () -> {
-                kill("right after it voted");
-                then.run();
-              });
+      kill("right after it voted");
+      then.run();
     }
   }
 
