@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.kelvin.store.Change;
 import dev.kelvin.store.Reader;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -16,7 +17,8 @@ final class CatchUp {
   private final Reader reader;
   private final Delivery first;
   private final List<Delivery> deliveries = new ArrayList<>();
-  private final IntervalIndex<Delivery> index = new IntervalIndex<>();
+  private final IntervalIndex<Delivery> index =
+      new IntervalIndex<>(Comparator.comparing(Delivery::watcher, Watcher.BY_STREAM));
   private final List<Delivery> matched = new ArrayList<>();
   private long walked;
 

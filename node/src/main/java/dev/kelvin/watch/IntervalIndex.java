@@ -1,11 +1,12 @@
 package dev.kelvin.watch;
 
 import com.google.protobuf.ByteString;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /**
@@ -21,20 +22,22 @@ final class IntervalIndex<W> {
   private static final class Node<W> {
     private final KeyRange range;
     private final int priority;
-    private final Set<W> watchers = new HashSet<>(2);
+    private final Set<W> watchers;
     private Node<W> left;
     private Node<W> right;
 
     /** Furthest end of the ranges in this subtree; null if one of them has no end. */
     private ByteString furthest;
 
-    Node(KeyRange range, int priority) {
+    Node(KeyRange range, int priority, Set<W> watchers) {
+      this.watchers = watchers;
       this.range = range;
       this.priority = priority;
       this.furthest = range.end();
     }
   }
 
+  private final Comparator<W> watcherOrder;
   private final Map<ByteString, Set<W>> single = new HashMap<>();
 
   /** Determines only the shape of the tree, and not what is found. */
@@ -43,18 +46,26 @@ final class IntervalIndex<W> {
   private Node<W> root;
   private int size;
 
+  /**
+   * @param watcherOrder order of the watchers of one range; no two watchers may be equal in it
+   */
+  IntervalIndex(Comparator<W> watcherOrder) {
+    this.watcherOrder = watcherOrder;
+  }
+
   int size() {
+
     return size;
   }
 
   void add(KeyRange range, W watcher) {
     boolean added;
     if (range.single()) {
-      added = single.computeIfAbsent(range.from(), _ -> new HashSet<>(2)).add(watcher);
+      added = single.computeIfAbsent(range.from(), _ -> new TreeSet<>(watcherOrder)).add(watcher);
     } else {
       var node = find(range);
       if (node == null) {
-        node = new Node<>(range, random.nextInt());
+        node = new Node<>(range, random.nextInt(), new TreeSet<>(watcherOrder));
         root = insert(root, node);
       }
       added = node.watchers.add(watcher);

@@ -21,6 +21,10 @@ public final class WatchStream implements AutoCloseable {
 
   private final Watches watches;
   final WatchSink sink;
+
+  /** Differs from that of all other streams of the node. */
+  final long number;
+
   private final Map<Long, Watcher> watchers = new HashMap<>();
   private long nextId;
 
@@ -57,9 +61,10 @@ public final class WatchStream implements AutoCloseable {
   /** Responses that have to wait for the last part of a revision. */
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
 
-  WatchStream(Watches watches, WatchSink sink) {
+  WatchStream(Watches watches, WatchSink sink, long number) {
     this.watches = watches;
     this.sink = sink;
+    this.number = number;
   }
 
   /** Creates a watch, or refuses the request and gives the reason. */

@@ -1,9 +1,18 @@
 package dev.kelvin.watch;
 
 import dev.kelvin.store.Change;
+import java.util.Comparator;
 
 /** One watch of a stream. Guarded by the lock of {@link Watches}. */
 final class Watcher {
+  /**
+   * Watches of one stream get an event one after the other. Their responses are then sent together,
+   * and the threads that add and send them do not contend for each of them.
+   */
+  static final Comparator<Watcher> BY_STREAM =
+      Comparator.<Watcher>comparingLong(watcher -> watcher.stream.number)
+          .thenComparingLong(watcher -> watcher.id);
+
   final WatchStream stream;
   final WatchRequest request;
   final long id;

@@ -41,7 +41,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
   /** Guards the fields below, the streams and their watchers. Never held during I/O. */
   final Object lock = new Object();
 
-  private final IntervalIndex<Watcher> synced = new IntervalIndex<>();
+  private final IntervalIndex<Watcher> synced = new IntervalIndex<>(Watcher.BY_STREAM);
   private final Set<Watcher> lagging = new LinkedHashSet<>();
   private final Set<WatchStream> streams = new HashSet<>();
 
@@ -54,6 +54,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
   /** The sinks of all synced watches have the events up to this revision. */
   private long delivered;
 
+  private long openedStreams;
   private volatile int count;
   private volatile boolean closed;
 
@@ -284,7 +285,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
       if (closed) {
         return Optional.empty();
       }
-      var stream = new WatchStream(this, sink);
+      var stream = new WatchStream(this, sink, openedStreams++);
       streams.add(stream);
       return Optional.of(stream);
     }
