@@ -3,6 +3,7 @@ package dev.kelvin.peer;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import dev.kelvin.transport.GrpcFraming;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2CodecUtil;
@@ -24,7 +25,7 @@ import java.util.function.Predicate;
 final class DirectStream {
   /** Every HTTP/2 endpoint accepts a DATA frame with such a message. */
   private static final int MAX_MESSAGE_BYTES =
-      Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE - MessageBounds.PREFIX_BYTES;
+      Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE - GrpcFraming.PREFIX_BYTES;
 
   private final ChannelHandlerContext context;
   private final Http2Connection connection;
@@ -72,7 +73,7 @@ final class DirectStream {
    */
   <M extends MessageLite> void send(M message, Consumer<M> call) {
     int size = message.getSerializedSize();
-    if (size <= MAX_MESSAGE_BYTES && reserve(MessageBounds.PREFIX_BYTES + size)) {
+    if (size <= MAX_MESSAGE_BYTES && reserve(GrpcFraming.PREFIX_BYTES + size)) {
       write(message.toByteArray());
     } else {
       call.accept(message);
@@ -107,7 +108,7 @@ final class DirectStream {
   }
 
   private void write(byte[] message) {
-    int length = MessageBounds.PREFIX_BYTES + message.length;
+    int length = GrpcFraming.PREFIX_BYTES + message.length;
     var frame = context.alloc().directBuffer(Http2CodecUtil.FRAME_HEADER_LENGTH + length);
     // The header of the frame, without flags, and the prefix of an uncompressed message.
     frame.writeMedium(length).writeByte(Http2FrameTypes.DATA).writeByte(0).writeInt(stream.id());

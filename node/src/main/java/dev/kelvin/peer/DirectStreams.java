@@ -1,11 +1,9 @@
 package dev.kelvin.peer;
 
-import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import dev.kelvin.transport.GrpcSetup;
 import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
-import io.grpc.netty.InternalProtocolNegotiators;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -13,7 +11,6 @@ import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
-import io.netty.util.AsciiString;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.util.Optional;
 
@@ -32,24 +29,7 @@ public final class DirectStreams extends Http2FrameListenerDecorator {
 
   /** Returns the negotiator of a server whose connections have direct streams. */
   public static ProtocolNegotiator ofServer() {
-    var plain = InternalProtocolNegotiators.serverPlaintext();
-    return new ProtocolNegotiator() {
-      @Override
-      public AsciiString scheme() {
-        return plain.scheme();
-      }
-
-      @Override
-      public ChannelHandler newHandler(GrpcHttp2ConnectionHandler handler) {
-        install(handler);
-        return plain.newHandler(handler);
-      }
-
-      @Override
-      public void close() {
-        plain.close();
-      }
-    };
+    return GrpcSetup.plaintext(DirectStreams::install);
   }
 
   /** Returns a new connection of a client, with direct streams. */

@@ -1,13 +1,10 @@
 package dev.kelvin.peer;
 
+import dev.kelvin.transport.GrpcFraming;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 
 /** Follows where gRPC messages begin in the bytes of a stream. */
 final class MessageBounds {
-  /** A message begins with a byte for compression, and four for its length. */
-  static final int PREFIX_BYTES = 5;
-
   /** How much of the next prefix has passed. */
   private int prefixBytes;
 
@@ -21,15 +18,8 @@ final class MessageBounds {
    * uncompressed message. Otherwise returns null.
    */
   byte[] onlyMessage(ByteBuf next) {
-    int start = next.readerIndex();
-    int size = next.readableBytes() - PREFIX_BYTES;
-    boolean one =
-        prefixBytes == 0
-            && missingBytes == 0
-            && size >= 0
-            && next.getByte(start) == 0
-            && next.getInt(start + 1) == size;
-    return one ? ByteBufUtil.getBytes(next, start + PREFIX_BYTES, size) : null;
+    boolean one = prefixBytes == 0 && missingBytes == 0 && GrpcFraming.isOneMessage(next);
+    return one ? GrpcFraming.message(next) : null;
   }
 
   /** Notes the next bytes of the stream. Whole messages may be left out. */
@@ -43,7 +33,7 @@ final class MessageBounds {
       } else {
         // The four last bytes of the prefix shift all earlier ones out.
         length = length << 8 | next.getUnsignedByte(at++);
-        if (++prefixBytes == PREFIX_BYTES) {
+        if (++prefixBytes == GrpcFraming.PREFIX_BYTES) {
           prefixBytes = 0;
           missingBytes = Integer.toUnsignedLong(length);
         }

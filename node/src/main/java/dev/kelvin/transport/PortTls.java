@@ -76,9 +76,15 @@ public final class PortTls implements AutoCloseable {
     return isOn() ? files.contexts().digest() : "";
   }
 
-  /** Puts TLS before the handlers of a gRPC server. */
+  /**
+   * Puts TLS before the handlers of a gRPC server. grpc-java gets the decrypted bytes, and takes
+   * the connection for one without TLS. Its own TLS cannot read certificates again, and takes no
+   * plaintext beside it.
+   */
   public ProtocolNegotiator before(ProtocolNegotiator grpc) {
-    return isOn() ? new GrpcEntry(grpc, next -> entry(files.contexts().grpc(), next)) : grpc;
+    return isOn()
+        ? new GrpcSetup(grpc, handler -> entry(files.contexts().grpc(), grpc.newHandler(handler)))
+        : grpc;
   }
 
   /**

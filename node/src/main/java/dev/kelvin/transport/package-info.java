@@ -1,2 +1,2 @@
-/** TLS on the ports of a node, and on its connections to other nodes. */
+/** What the ports of a node and its connections to other nodes share: TLS, and gRPC's framing. */
 package dev.kelvin.transport;

@@ -1,12 +1,12 @@
 package dev.kelvin.api.etcd;
 
 import dev.kelvin.api.MemoryBudget;
+import dev.kelvin.transport.GrpcFraming;
+import dev.kelvin.transport.GrpcSetup;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalProtocolNegotiator;
-import io.grpc.netty.InternalProtocolNegotiators;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Connection;
@@ -123,27 +123,13 @@ final class DirectCalls extends Http2FrameListenerDecorator {
         (name, handler) ->
             byPath.put(AsciiString.of("/" + name), new Method(name, handler, meters.method(name))));
     var kept = new MemoryBudget(MAX_KEPT);
-    var plain = InternalProtocolNegotiators.serverPlaintext();
-    return new InternalProtocolNegotiator.ProtocolNegotiator() {
-      @Override
-      public AsciiString scheme() {
-        return plain.scheme();
-      }
-
-      @Override
-      public ChannelHandler newHandler(GrpcHttp2ConnectionHandler handler) {
-        var out = new DirectResponses(handler);
-        var next = uploads.bound(handler, out);
-        var calls = new DirectCalls(handler, next, out, byPath, answers, meters, kept);
-        handler.decoder().frameListener(new CallChecks(handler, calls, out, mistakes));
-        return plain.newHandler(handler);
-      }
-
-      @Override
-      public void close() {
-        plain.close();
-      }
-    };
+    return GrpcSetup.plaintext(
+        handler -> {
+          var out = new DirectResponses(handler);
+          var next = uploads.bound(handler, out);
+          var calls = new DirectCalls(handler, next, out, byPath, answers, meters, kept);
+          handler.decoder().frameListener(new CallChecks(handler, calls, out, mistakes));
+        });
   }
 
   @Override
@@ -197,9 +183,8 @@ final class DirectCalls extends Http2FrameListenerDecorator {
       return super.onDataRead(context, id, data, padding, end);
     }
     int length = data.readableBytes();
-    if (!call.keeps() && holdsOneMessage(data) && (end || kept.take(length))) {
-      var request = new byte[length - DirectResponses.PREFIX];
-      data.getBytes(data.readerIndex() + DirectResponses.PREFIX, request);
+    if (!call.keeps() && GrpcFraming.isOneMessage(data) && (end || kept.take(length))) {
+      var request = GrpcFraming.message(data);
       if (!end) {
         call.keep(request);
       }
@@ -215,7 +200,7 @@ final class DirectCalls extends Http2FrameListenerDecorator {
     }
     if (call.keeps() && end && length == 0) {
       var request = release(call);
-      local.consumeBytes(stream, DirectResponses.PREFIX + request.length);
+      local.consumeBytes(stream, GrpcFraming.PREFIX_BYTES + request.length);
       call.handle(request);
       return padding;
     }
@@ -223,17 +208,11 @@ final class DirectCalls extends Http2FrameListenerDecorator {
     return super.onDataRead(context, id, data, padding, end);
   }
 
-  private static boolean holdsOneMessage(ByteBuf data) {
-    int message = data.readableBytes() - DirectResponses.PREFIX;
-    int start = data.readerIndex();
-    return message >= 0 && data.getByte(start) == 0 && data.getInt(start + 1) == message;
-  }
-
   /** Returns the request that waits for the end of its stream, or null, and frees its memory. */
   private byte[] release(DirectCall call) {
     var request = call.release();
     if (request != null) {
-      kept.giveBack(DirectResponses.PREFIX + request.length);
+      kept.giveBack(GrpcFraming.PREFIX_BYTES + request.length);
     }
     return request;
   }

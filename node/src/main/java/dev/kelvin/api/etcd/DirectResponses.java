@@ -2,6 +2,7 @@ package dev.kelvin.api.etcd;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.kelvin.transport.GrpcFraming;
 import io.grpc.InternalMetadata;
 import io.grpc.InternalStatus;
 import io.grpc.Metadata;
@@ -32,12 +33,6 @@ import java.util.List;
  * they can be sent between headers that Netty compresses.
  */
 final class DirectResponses {
-  /**
-   * Length of the prefix of a gRPC message: a byte for compression, and four for the message's
-   * length.
-   */
-  static final int PREFIX = 5;
-
   /**
    * Longest message that is written here. Netty's writer sends longer ones, because it considers
    * how much the connection has yet to send.
@@ -157,7 +152,7 @@ final class DirectResponses {
     if (message.length <= MAX_SHORT && to.channel().isWritable()) {
       handler.encoder().flowController().addFlowControlled(stream, new Answer(stream, message));
     } else {
-      var data = to.alloc().buffer(PREFIX + message.length);
+      var data = to.alloc().buffer(GrpcFraming.PREFIX_BYTES + message.length);
       data.writeByte(0).writeInt(message.length).writeBytes(message);
       var encoder = handler.encoder();
       encoder.writeHeaders(to, stream.id(), headers(), 0, false, to.newPromise());
@@ -358,7 +353,7 @@ final class DirectResponses {
 
   /** Returns a message with its gRPC prefix, uncompressed. */
   static byte[] framed(byte[] message) {
-    return ByteBuffer.allocate(PREFIX + message.length)
+    return ByteBuffer.allocate(GrpcFraming.PREFIX_BYTES + message.length)
         .put((byte) 0)
         .putInt(message.length)
         .put(message)

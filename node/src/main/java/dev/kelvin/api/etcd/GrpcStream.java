@@ -1,6 +1,7 @@
 package dev.kelvin.api.etcd;
 
 import dev.kelvin.error.ApiError;
+import dev.kelvin.transport.GrpcFraming;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -77,7 +78,7 @@ final class GrpcStream {
 
   /** Sends messages with their prefixes, as {@link DirectResponses#data} does. */
   ChannelFuture write(ByteBuf messages, int count) {
-    tracer.sent(count, messages.readableBytes() - count * DirectResponses.PREFIX);
+    tracer.sent(count, messages.readableBytes() - count * GrpcFraming.PREFIX_BYTES);
     return out.data(stream, messages);
   }
 

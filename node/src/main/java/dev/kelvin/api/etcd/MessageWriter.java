@@ -1,5 +1,6 @@
 package dev.kelvin.api.etcd;
 
+import dev.kelvin.transport.GrpcFraming;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -54,7 +55,7 @@ final class MessageWriter {
       // As in etcd, the headers are sent with the first response.
       call.sendHeaders(new Metadata());
     }
-    int bytes = DirectResponses.PREFIX + response.size();
+    int bytes = GrpcFraming.PREFIX_BYTES + response.size();
     batch.add(response);
     batchBytes += bytes;
     unwrittenBytes += bytes;

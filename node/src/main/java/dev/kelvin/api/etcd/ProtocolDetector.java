@@ -1,12 +1,12 @@
 package dev.kelvin.api.etcd;
 
+import dev.kelvin.transport.GrpcSetup;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalProtocolNegotiator;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.util.AsciiString;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -40,22 +40,8 @@ final class ProtocolDetector extends ByteToMessageDecoder {
    */
   static InternalProtocolNegotiator.ProtocolNegotiator negotiator(
       InternalProtocolNegotiator.ProtocolNegotiator http2, HttpRelay relay) {
-    return new InternalProtocolNegotiator.ProtocolNegotiator() {
-      @Override
-      public AsciiString scheme() {
-        return http2.scheme();
-      }
-
-      @Override
-      public ChannelHandler newHandler(GrpcHttp2ConnectionHandler connection) {
-        return new ProtocolDetector(http2.newHandler(connection), connection, relay);
-      }
-
-      @Override
-      public void close() {
-        http2.close();
-      }
-    };
+    return new GrpcSetup(
+        http2, connection -> new ProtocolDetector(http2.newHandler(connection), connection, relay));
   }
 
   @Override

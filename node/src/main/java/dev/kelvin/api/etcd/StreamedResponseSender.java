@@ -1,6 +1,7 @@
 package dev.kelvin.api.etcd;
 
 import dev.kelvin.api.StreamedResponse;
+import dev.kelvin.transport.GrpcFraming;
 import io.grpc.Status;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.Http2Error;
@@ -59,7 +60,7 @@ final class StreamedResponseSender {
             () -> breakOff(Http2Error.ENHANCE_YOUR_CALM, Status.Code.RESOURCE_EXHAUSTED));
     out.begin(stream);
     send(
-        ByteBuffer.allocate(DirectResponses.PREFIX + frame.length)
+        ByteBuffer.allocate(GrpcFraming.PREFIX_BYTES + frame.length)
             .put((byte) 0)
             .putInt(length)
             .put(frame)

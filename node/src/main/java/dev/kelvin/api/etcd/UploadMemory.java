@@ -2,6 +2,7 @@ package dev.kelvin.api.etcd;
 
 import dev.kelvin.api.MemoryBudget;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.transport.GrpcFraming;
 import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
@@ -206,7 +207,7 @@ final class UploadMemory extends ServerStreamTracer.Factory {
     @Override
     public void inboundMessageRead(int number, long wireSize, long size) {
       if (!single) {
-        long left = length - DirectResponses.PREFIX - wireSize;
+        long left = length - GrpcFraming.PREFIX_BYTES - wireSize;
         long kept = taken * left / length;
         room.giveBack(taken - kept);
         taken = kept;

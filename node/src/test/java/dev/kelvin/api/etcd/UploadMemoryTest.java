@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.kelvin.proto.etcdserverpb.KVGrpc;
 import dev.kelvin.store.Outcome;
+import dev.kelvin.transport.GrpcFraming;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -57,7 +58,7 @@ class UploadMemoryTest extends DirectCallsFixture {
       int id = client.begin("/" + PUT);
       // A frame of five bytes counts as 133.
       for (int i = 0; i < MAX_UPLOADS / 130; i++) {
-        client.upload(id, DirectResponses.PREFIX, 1_000_000);
+        client.upload(id, GrpcFraming.PREFIX_BYTES, 1_000_000);
       }
       assertEquals("8", client.trailers(id).get("grpc-status").toString());
     }
@@ -82,7 +83,7 @@ class UploadMemoryTest extends DirectCallsFixture {
     try (var client = new FrameClient(server.getPort())) {
       int withoutRequest = client.begin("/" + PUT);
       int withoutEnd = client.begin("/" + PUT);
-      client.upload(withoutEnd, DirectResponses.PREFIX + 10, 10);
+      client.upload(withoutEnd, GrpcFraming.PREFIX_BYTES + 10, 10);
       assertEquals("14", client.trailers(withoutRequest).get("grpc-status").toString());
       assertEquals("14", client.trailers(withoutEnd).get("grpc-status").toString());
     }
@@ -120,7 +121,7 @@ class UploadMemoryTest extends DirectCallsFixture {
   void messagesThatAStreamHasTakenHoldNoMemory() throws Exception {
     try (var client = new FrameClient(server.getPort())) {
       int id = client.begin(WATCH);
-      int length = DirectResponses.PREFIX + 100_000;
+      int length = GrpcFraming.PREFIX_BYTES + 100_000;
       for (int i = 0; i < 20; i++) {
         client.upload(id, length, 100_000);
         client.window(id, length);
@@ -139,7 +140,7 @@ class UploadMemoryTest extends DirectCallsFixture {
       int id = client.begin(WATCH);
       // The server takes no message while the echo of the ones before waits for the client.
       for (int i = 0; i < 8; i++) {
-        client.upload(id, DirectResponses.PREFIX + 100_000, 100_000);
+        client.upload(id, GrpcFraming.PREFIX_BYTES + 100_000, 100_000);
       }
       client.ping();
       assertRefused(1_000_000);
@@ -156,8 +157,8 @@ class UploadMemoryTest extends DirectCallsFixture {
       int stalled = client.begin(WATCH);
       client.upload(stalled, 800_000, 1_000_000);
       assertEquals("14", client.trailers(stalled).get("grpc-status").toString());
-      client.upload(idle, DirectResponses.PREFIX + 10, 10);
-      client.readData(DirectResponses.PREFIX + 10);
+      client.upload(idle, GrpcFraming.PREFIX_BYTES + 10, 10);
+      client.readData(GrpcFraming.PREFIX_BYTES + 10);
       int answered = idle;
       client.upload(answered, 10, 100);
       var end = assertThrows(IOException.class, () -> client.trailers(answered));
