@@ -40,6 +40,7 @@ final class Comparison {
   private static final double IDLE_ANONYMOUS_LIMIT_MIB = 100;
   private static final double EMPTY_START_LIMIT_MILLIS = 2000;
   private static final double FAILOVER_LIMIT_MILLIS = 2000;
+  private static final int IDLE_SECONDS = 20;
   private static final int TRANSFERS = 20;
   private static final double TRANSFER_LIMIT_MILLIS = 100;
 
@@ -234,6 +235,7 @@ final class Comparison {
     new CountDownLatch(1).await(1, TimeUnit.MINUTES);
     verdicts.atMost(
         "… a minute later, MiB", largestMib(etcd.cluster), largestMib(kelvin.cluster), 1.2, 0);
+    judgeIdleCpu();
     var ofEtcd = transfers(etcd);
     var ofKelvin = transfers(kelvin);
     verdicts.under(
@@ -245,6 +247,18 @@ final class Comparison {
     verdicts.shown(
         "planned leader change, longest stall, ms", ofEtcd.slowest(), ofKelvin.slowest(), 1);
     verdicts.none("calls failed meanwhile", ofEtcd.failed(), ofKelvin.failed());
+  }
+
+  private void judgeIdleCpu() throws InterruptedException {
+    long ofEtcd = Proc.cpuNanos(etcd.cluster.pids());
+    long ofKelvin = Proc.cpuNanos(kelvin.cluster.pids());
+    new CountDownLatch(1).await(IDLE_SECONDS, TimeUnit.SECONDS);
+    double percentNanos = TimeUnit.SECONDS.toNanos(IDLE_SECONDS) / 100.0;
+    verdicts.shown(
+        "the next %d s without requests: server CPU, %% of a core".formatted(IDLE_SECONDS),
+        (Proc.cpuNanos(etcd.cluster.pids()) - ofEtcd) / percentNanos,
+        (Proc.cpuNanos(kelvin.cluster.pids()) - ofKelvin) / percentNanos,
+        1);
   }
 
   private Transfers.Result transfers(Side system) throws InterruptedException {
