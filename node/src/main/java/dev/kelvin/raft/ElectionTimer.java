@@ -67,6 +67,10 @@ final class ElectionTimer {
     elapsed++;
   }
 
+  int ticksLeft() {
+    return timeout - elapsed;
+  }
+
   boolean expired() {
     return elapsed >= timeout;
   }

@@ -207,6 +207,10 @@ final class Leadership {
     return quorum;
   }
 
+  int ticksUntilHeartbeat() {
+    return config.heartbeatTicks() - heartbeatElapsed;
+  }
+
   private boolean active(long member) {
     return member == config.member() || peer(member).active;
   }

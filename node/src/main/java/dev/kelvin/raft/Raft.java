@@ -83,11 +83,19 @@ public final class Raft {
     }
   }
 
-  /** Must be called every 10 ms. */
+  /** Must be called once for every 10 ms, before the inputs that come later. */
   public void tick() {
     ticks++;
     forwarded.expire(ticks, out);
     roles.tick();
+  }
+
+  /**
+   * Number of ticks until a heartbeat or an election is due, at least 1. The caller can collect so
+   * many ticks before it passes them on, unless another input comes.
+   */
+  public int ticksUntilDue() {
+    return Math.max(1, roles.ticksUntilDue());
   }
 
   /**

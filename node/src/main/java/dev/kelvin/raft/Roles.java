@@ -79,6 +79,10 @@ final class Roles {
     return membership;
   }
 
+  int ticksUntilDue() {
+    return leadership != null ? leadership.ticksUntilHeartbeat() : timer.ticksLeft();
+  }
+
   void tick() {
     if (leadership != null) {
       boolean quorum = leadership.tick();

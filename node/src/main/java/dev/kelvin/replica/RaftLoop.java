@@ -27,8 +27,8 @@ final class RaftLoop {
   private static final int MAX_BATCHES_IN_FLIGHT = 2;
 
   /**
-   * The most ticks that the core gets at once. After a long pause of the process, more of them
-   * would make it campaign too early.
+   * The most ticks that the core gets at once, from the awaited one on. After a long pause of the
+   * process, more of them would make it campaign too early.
    */
   private static final int MAX_TICKS = 10;
 
@@ -73,6 +73,9 @@ final class RaftLoop {
 
   /** The last value that was passed to {@link Raft#writesHang}. */
   private boolean writesHang;
+
+  /** See {@link RaftReplica#awaitedTicks}. */
+  private int awaitedTicks = 1;
 
   private volatile long now;
   private long applied;
@@ -140,6 +143,10 @@ final class RaftLoop {
   /** Ticks since the start, as of the last batch. Deadlines are on the same scale. */
   long now() {
     return now;
+  }
+
+  int awaitedTicks() {
+    return awaitedTicks;
   }
 
   boolean hasWork() {
@@ -221,9 +228,24 @@ final class RaftLoop {
     }
     carryOut(raft.effects());
     noticeLeader();
+    planRest();
     checkInvariants();
     answers.flush();
     return true;
+  }
+
+  /**
+   * Lets an idle member sleep until the next heartbeat, election or patrol. To wake it for every
+   * tick would take most of the CPU of an idle cluster.
+   */
+  private void planRest() {
+    if (raft.leader() != 0 && applied == raft.lastIndex() && !logLoop.busy()) {
+      // No tick may come soon to show what this step has changed.
+      status = raft.status();
+      awaitedTicks = Math.min(raft.ticksUntilDue(), PATROL_TICKS - (int) (now % PATROL_TICKS));
+    } else {
+      awaitedTicks = 1;
+    }
   }
 
   /**
@@ -246,7 +268,7 @@ final class RaftLoop {
 
   private void ticks(int ticks) {
     now += ticks;
-    int felt = Math.min(ticks, MAX_TICKS);
+    int felt = Math.min(ticks, awaitedTicks - 1 + MAX_TICKS);
     if (felt > 0) {
       watchWrites(felt);
     }

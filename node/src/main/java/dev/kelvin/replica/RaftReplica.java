@@ -314,9 +314,17 @@ public final class RaftReplica implements Replica, Transport.Receiver {
     background.trimMemory();
   }
 
-  /** Must be called every 10 ms. */
+  /** Must be called once for every 10 ms, before the next {@link #raftStep}. */
   public void tick() {
     mailbox.tick();
+  }
+
+  /**
+   * Number of ticks after the last {@link #raftStep} at which the next one is due, if no input
+   * comes before. Only for the thread of the raft loop.
+   */
+  public int awaitedTicks() {
+    return raftLoop.awaitedTicks();
   }
 
   /** Refuses all new requests. The raft loop's next batch fails all waiting requests. */

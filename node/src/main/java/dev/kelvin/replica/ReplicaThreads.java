@@ -29,12 +29,15 @@ public final class ReplicaThreads {
   private final List<Thread> threads = new ArrayList<>();
   private final List<Wakeup> wakeups = new ArrayList<>();
   private volatile boolean running = true;
-  private Future<?> clock;
 
-  /**
-   * When the next tick is due, on the scale of {@link System#nanoTime}. Used only by the raft loop.
-   */
+  // Only the raft loop uses the fields below. Times are on the scale of System.nanoTime.
+
   private long nextTick;
+
+  /** Gives the raft loop a turn at {@link #alarmTime}; null once it has rung. */
+  private Future<?> alarm;
+
+  private long alarmTime;
 
   /**
    * @param peers the single thread of the transport. No task on it may wait for {@link #stop},
@@ -50,7 +53,7 @@ public final class ReplicaThreads {
   public void start() {
     nextTick = System.nanoTime() + TICK;
     replica.mailbox().wokenBy(raft::wake);
-    clock = peers.scheduleAtFixedRate(raft::turn, TICK, TICK, TimeUnit.NANOSECONDS);
+    raft.wake();
     run("log", replica.logLoop().wakeup, replica::logStep, replica.logLoop()::hasWork, IDLE);
     run(
         "apply",
@@ -69,7 +72,7 @@ public final class ReplicaThreads {
   /** Stops the replica and waits until its loops have ended. */
   public void stop() throws InterruptedException {
     replica.stop();
-    if (clock == null) {
+    if (threads.isEmpty()) {
       // The loops were never started, so no request is waiting.
       return;
     }
@@ -78,7 +81,6 @@ public final class ReplicaThreads {
     } catch (ExecutionException e) {
       throw new IllegalStateException(e);
     } finally {
-      clock.cancel(false);
       running = false;
       wakeups.forEach(Wakeup::wake);
     }
@@ -99,7 +101,26 @@ public final class ReplicaThreads {
       nextTick += TICK;
       replica.tick();
     }
-    return replica.raftStep();
+    boolean worked = replica.raftStep();
+    ringBy(nextTick + (replica.awaitedTicks() - 1) * TICK);
+    return worked;
+  }
+
+  /** An earlier alarm stays, so a busy loop does not set a new one in every turn. */
+  private void ringBy(long time) {
+    if (alarm != null) {
+      if (alarmTime - time <= 0) {
+        return;
+      }
+      alarm.cancel(false);
+    }
+    alarmTime = time;
+    alarm = peers.schedule(this::ring, time - System.nanoTime(), TimeUnit.NANOSECONDS);
+  }
+
+  private void ring() {
+    alarm = null;
+    raft.turn();
   }
 
   private void run(

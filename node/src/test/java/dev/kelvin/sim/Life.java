@@ -49,7 +49,11 @@ final class Life implements ReplicaEvents {
   /** Null where nobody watches. */
   private final Watches watches;
 
+  /** The raft loop comes first. */
   private final List<Loop> loops;
+
+  /** Ticks since the last step of the raft loop. */
+  private int sleptTicks;
 
   /**
    * @param random for the node's own use
@@ -74,7 +78,7 @@ final class Life implements ReplicaEvents {
     lessor = world.leasing() == null ? null : new SimLessor(world, machine, this, sabotaged, store);
     watches = world.watching() == null ? null : new Watches(store, Watching.LIMITS);
     loops = new ArrayList<>();
-    loops.add(loop(replica::raftStep, 50, 0));
+    loops.add(loop(this::raftStep, 50, 0));
     loops.add(loop(replica::logStep, 400, 1));
     loops.add(loop(replica::applyStep, 150, 0));
     loops.add(loop(replica::backgroundStep, 2000, 1));
@@ -104,6 +108,18 @@ final class Life implements ReplicaEvents {
         machine.codec(),
         this,
         random);
+  }
+
+  private boolean raftStep() {
+    sleptTicks = 0;
+    return replica.raftStep();
+  }
+
+  /** As in a real node, a tick wakes the raft loop only if that loop awaits it. */
+  private void tick() {
+    replica.tick();
+    boolean awaited = ++sleptTicks >= replica.awaitedTicks();
+    loops.subList(awaited ? 0 : 1, loops.size()).forEach(Loop::wake);
   }
 
   private Loop loop(BooleanSupplier step, long mean, int onDisk) {
@@ -162,8 +178,7 @@ final class Life implements ReplicaEvents {
                 lessor.tick();
               }
               if (!machine.paused()) {
-                replica.tick();
-                wake();
+                tick();
               }
               tickLater();
             });
