@@ -189,6 +189,9 @@ public final class EtcdServer implements AutoCloseable {
     kv.methods().forEach((name, method) -> frequent.put(KVGrpc.SERVICE_NAME + "/" + name, method));
     keyValue.forEach(
         (name, method) -> frequent.put(KeyValueGrpc.SERVICE_NAME + "/" + name, method));
+    lease
+        .methods()
+        .forEach((name, method) -> frequent.put(LeaseGrpc.SERVICE_NAME + "/" + name, method));
     frequent.put(AuthGrpc.SERVICE_NAME + "/Authenticate", auth.get("Authenticate"));
     var uploads = uploads(definitions);
     for (var each : List.of(builder, limited(inner.builder()))) {
