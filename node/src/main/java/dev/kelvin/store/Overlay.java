@@ -28,6 +28,14 @@ final class Overlay extends WriteTxn {
   private final List<ByteString> created = new ArrayList<>();
   private final List<ByteString> deleted = new ArrayList<>();
 
+  /**
+   * The key that was last read from the database, and its version there. A transaction often
+   * changes the key that it has compared.
+   */
+  private ByteString lastRead;
+
+  private Version lastFound;
+
   /** Bytes that can still be admitted. */
   private long room;
 
@@ -120,7 +128,11 @@ final class Overlay extends WriteTxn {
     if (known != null) {
       return known.deleted() ? null : known;
     }
-    return base.at(key, base.revision());
+    if (!key.equals(lastRead)) {
+      lastFound = base.at(key, base.revision());
+      lastRead = key;
+    }
+    return lastFound;
   }
 
   @Override
