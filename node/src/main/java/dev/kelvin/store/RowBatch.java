@@ -1,10 +1,10 @@
 package dev.kelvin.store;
 
 import com.google.protobuf.ByteString;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * A batch of rows in the format of RocksDB's write batches, which is also that of its write-ahead
@@ -15,25 +15,22 @@ import java.util.Arrays;
  */
 final class RowBatch {
   private static final int HEADER = 12;
-  private static final int COUNT = 8;
   private static final byte DELETION = 0;
   private static final byte VALUE = 1;
   private static final byte FAMILY_DELETION = 4;
   private static final byte FAMILY_VALUE = 5;
-  private static final int FIRST_SIZE = 64 << 10;
+  private static final int FIRST_SIZE = 16 << 10;
 
   /**
    * Size up to which a buffer is kept, so that one large batch does not hold its memory forever.
    */
   private static final int KEPT_SIZE = 1 << 20;
 
-  private static final VarHandle INT =
-      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
-
   private final int events;
-  private byte[] bytes = new byte[FIRST_SIZE];
-  private int size = HEADER;
-  private int count;
+  private final Records history = new Records();
+  private final Records attached = new Records();
+  private final Records others = new Records();
+  private final List<Records> tables = List.of(history, attached, others);
 
   /**
    * @param events ID of the column family of events
@@ -43,35 +40,35 @@ final class RowBatch {
   }
 
   void clear() {
-    if (bytes.length > KEPT_SIZE) {
-      bytes = new byte[FIRST_SIZE];
-    }
-    size = HEADER;
-    count = 0;
+    tables.forEach(Records::clear);
   }
 
   void put(byte[] key, byte[] value) {
-    record(VALUE, key.length + value.length);
-    string(key);
-    string(value);
+    table(key).begin(VALUE, key.length + value.length).string(key).string(value);
   }
 
   void delete(byte[] key) {
-    record(DELETION, key.length);
-    string(key);
+    table(key).begin(DELETION, key.length).string(key);
   }
 
   void putEvent(byte[] key, byte[] value) {
-    record(FAMILY_VALUE, key.length + value.length);
-    number(events);
-    string(key);
-    string(value);
+    others.begin(FAMILY_VALUE, key.length + value.length).number(events).string(key).string(value);
   }
 
   void deleteEvent(byte[] key) {
-    record(FAMILY_DELETION, key.length);
-    number(events);
-    string(key);
+    others.begin(FAMILY_DELETION, key.length).number(events).string(key);
+  }
+
+  /**
+   * RocksDB needs no search for a row that belongs right after the one before it in its column
+   * family. So rows of one table stay together, which pays if keys come in their order.
+   */
+  private Records table(byte[] key) {
+    return switch (key[0]) {
+      case RowFormat.HISTORY -> history;
+      case RowFormat.ATTACHED -> attached;
+      default -> others;
+    };
   }
 
   /** Adds a version to the history of its key, and adds its event. */
@@ -86,42 +83,62 @@ final class RowBatch {
 
   /** Returns the size of all rows in bytes. */
   int size() {
-    return size - HEADER;
+    return history.size + attached.size + others.size;
   }
 
   /** Returns a copy of the batch for {@code WriteBatch}. */
   byte[] serialized() {
-    INT.set(bytes, COUNT, count);
-    return Arrays.copyOf(bytes, size);
+    var batch = ByteBuffer.allocate(HEADER + size()).order(ByteOrder.LITTLE_ENDIAN);
+    batch.putLong(0).putInt(history.count + attached.count + others.count);
+    tables.forEach(table -> batch.put(table.bytes, 0, table.size));
+    return batch.array();
   }
 
-  private void record(byte type, int length) {
-    // One byte for the type, and up to five bytes for each of three numbers.
-    int needed = Math.addExact(size, length + 16);
-    if (needed > bytes.length) {
-      long more = Math.min(needed, KEPT_SIZE);
-      bytes = Arrays.copyOf(bytes, (int) Math.min(Integer.MAX_VALUE - 8, needed + more));
+  /** Encoded records, in the order in which they were added. */
+  private static final class Records {
+    private byte[] bytes = new byte[FIRST_SIZE];
+    private int size;
+    private int count;
+
+    void clear() {
+      if (bytes.length > KEPT_SIZE) {
+        bytes = new byte[FIRST_SIZE];
+      }
+      size = 0;
+      count = 0;
     }
-    bytes[size++] = type;
-    count++;
-  }
 
-  private void string(byte[] string) {
-    number(string.length);
-    System.arraycopy(string, 0, bytes, size, string.length);
-    size += string.length;
-  }
-
-  /**
-   * Writes a varint: seven bits in each byte, the lowest first. All bytes but the last have the
-   * eighth bit set.
-   */
-  private void number(int number) {
-    int rest = number;
-    while (rest > 0x7f) {
-      bytes[size++] = (byte) (rest | 0x80);
-      rest >>>= 7;
+    Records begin(byte type, int length) {
+      // One byte for the type, and up to five bytes for each of three numbers.
+      int needed = Math.addExact(size, length + 16);
+      if (needed > bytes.length) {
+        long more = Math.min(needed, KEPT_SIZE);
+        bytes = Arrays.copyOf(bytes, (int) Math.min(Integer.MAX_VALUE - 8, needed + more));
+      }
+      bytes[size++] = type;
+      count++;
+      return this;
     }
-    bytes[size++] = (byte) rest;
+
+    Records string(byte[] string) {
+      number(string.length);
+      System.arraycopy(string, 0, bytes, size, string.length);
+      size += string.length;
+      return this;
+    }
+
+    /**
+     * Writes a varint: seven bits in each byte, the lowest first. All bytes but the last have the
+     * eighth bit set.
+     */
+    Records number(int number) {
+      int rest = number;
+      while (rest > 0x7f) {
+        bytes[size++] = (byte) (rest | 0x80);
+        rest >>>= 7;
+      }
+      bytes[size++] = (byte) rest;
+      return this;
+    }
   }
 }
