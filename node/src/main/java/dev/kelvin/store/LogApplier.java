@@ -28,6 +28,12 @@ import org.rocksdb.Slice;
  * that step is repeated.
  */
 final class LogApplier {
+  /**
+   * Limit for one part of a large command. The objects of larger parts would outlive a garbage
+   * collection, and have to be copied.
+   */
+  private static final long MAX_PART_BYTES = 256 << 10;
+
   private record Answer(long request, Outcome outcome) {}
 
   private record MembershipEntry(long index, ClusterState cluster) {}
@@ -38,6 +44,7 @@ final class LogApplier {
   private final StoreMeter meter;
   private final CommandCodec codec;
   private final long writeBytes;
+  private final long partBytes;
   private final RowBatch rows;
 
   /**
@@ -73,6 +80,7 @@ final class LogApplier {
     this.meter = meter;
     codec = config.codec();
     writeBytes = config.writeBytes();
+    partBytes = Math.min(writeBytes, MAX_PART_BYTES);
     rows = new RowBatch(database.events().getID());
   }
 
@@ -175,7 +183,7 @@ final class LogApplier {
       var before = live.meta();
       try (var base = DatabaseSource.latest(database, before)) {
         var batch = new LeaseBatch(base, leases, last);
-        try (var state = new StreamedWrite(database, before, batch, rows, writeBytes)) {
+        try (var state = new StreamedWrite(database, before, batch, rows, partBytes)) {
           var run = new Run(state, batch, before, false);
           run.carryOut(number);
           state.flush();
@@ -298,7 +306,7 @@ final class LogApplier {
       while (events.isValid()) {
         rows.clear();
         var batch = new LeaseBatch(base, leases, rows);
-        for (; events.isValid() && rows.size() < writeBytes; events.next()) {
+        for (; events.isValid() && rows.size() < partBytes; events.next()) {
           var event = RowFormat.event(events.key(), events.value());
           var version = event.version();
           if (version.deleted()) {
@@ -330,7 +338,7 @@ final class LogApplier {
       events.seek(RowFormat.event(live.meta().revision() + 1, 0));
       while (events.isValid()) {
         rows.clear();
-        for (; events.isValid() && rows.size() < writeBytes; events.next()) {
+        for (; events.isValid() && rows.size() < partBytes; events.next()) {
           var event = RowFormat.event(events.key(), events.value());
           var version = event.version();
           rows.delete(

@@ -16,7 +16,7 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
   private final DatabaseSource after;
   private final LeaseBatch leases;
   private final RowBatch rows;
-  private final long writeBytes;
+  private final long partBytes;
   private boolean written;
 
   /** Lease of all versions that were replaced so far; has no meaning if their leases differ. */
@@ -29,12 +29,12 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
    * @param leases belongs to the batch that publishes this command
    * @param rows buffer for the rows that are written before that
    */
-  StreamedWrite(Database database, Meta meta, LeaseBatch leases, RowBatch rows, long writeBytes) {
+  StreamedWrite(Database database, Meta meta, LeaseBatch leases, RowBatch rows, long partBytes) {
     super(meta.revision(), meta.compact());
     this.database = database;
     this.leases = leases;
     this.rows = rows;
-    this.writeBytes = writeBytes;
+    this.partBytes = partBytes;
     before = DatabaseSource.latest(database, meta);
     after =
         DatabaseSource.latest(
@@ -99,7 +99,7 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
     }
     rows.putVersion(key, version, previous);
     written = true;
-    if (rows.size() >= writeBytes) {
+    if (rows.size() >= partBytes) {
       flush();
     }
   }
