@@ -214,11 +214,6 @@ enum Deliberate {
         && "etcdserver: mvcc: required revision has been compacted".equals(kelvin.getDescription());
   }
 
-  /** Whether etcd's first part, of ten keys, was sorted before it knew the others. */
-  static boolean sortedParts(RangeRequest request, RangeResponse kelvin) {
-    return request.getSortTarget() != RangeRequest.SortTarget.KEY && kelvin.getKvsCount() > 10;
-  }
-
   /**
    * Whether two lists have the same leases, in another order only where ends are close.
    *

@@ -261,9 +261,13 @@ final class Execution {
     var etcd = parts(pair.etcd, request);
     var kelvin = parts(pair.kelvin, request);
     coverage.met(Rpc.RANGE_STREAM, step.request(), etcd.status());
-    if (kelvin.message() instanceof RangeResponse range && Deliberate.sortedParts(request, range)) {
+    if (etcd.message() != null && request.getSortTarget() != RangeRequest.SortTarget.KEY) {
+      // etcd goes on after the last key of a sorted part, also to count. Its plain range is right.
       coverage.met(Deliberate.SORTED_PARTS);
-      return null;
+      var kv =
+          KVGrpc.newBlockingStub(pair.etcd.channel)
+              .withDeadlineAfter(LIMIT.toSeconds(), TimeUnit.SECONDS);
+      etcd = new Server.Answer(kv.range(request), null);
     }
     if (etcd.message() != null && kelvin.message() != null) {
       return compare(step, request, etcd.message(), kelvin.message());
