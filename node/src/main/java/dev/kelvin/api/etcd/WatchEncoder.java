@@ -21,13 +21,20 @@ final class WatchEncoder {
    */
   private static final int MAX_RECENT = 16;
 
-  /** The most bytes that are kept beside the newest encoding. */
+  /** The most memory that is kept beside the newest encoding. */
   private static final int MAX_RECENT_BYTES = 2 << 20;
+
+  /** Memory that the objects of one event take, without its keys and values. */
+  private static final int EVENT_BYTES = 400;
 
   /**
    * @param bytes the response without a watch ID
    */
   private record Encoded(long revision, List<Event> events, boolean more, byte[] bytes) {
+    long heldBytes() {
+      return bytes.length + (long) events.size() * EVENT_BYTES;
+    }
+
     boolean isOf(long revision, List<Event> events, boolean more) {
       if (revision != this.revision || more != this.more || events.size() != this.events.size()) {
         return false;
@@ -79,7 +86,7 @@ final class WatchEncoder {
       }
     }
     while (recent.size() == MAX_RECENT || recentBytes > MAX_RECENT_BYTES) {
-      recentBytes -= recent.removeLast().bytes.length;
+      recentBytes -= recent.removeLast().heldBytes();
     }
     var response =
         WatchResponse.newBuilder()
@@ -89,7 +96,7 @@ final class WatchEncoder {
             .build();
     var bytes = response.toByteArray();
     recent.addFirst(new Encoded(revision, response.getEventsList(), more, bytes));
-    recentBytes += bytes.length;
+    recentBytes += recent.getFirst().heldBytes();
     return new Response(bytes, watch);
   }
 }
