@@ -137,17 +137,17 @@ final class RowFormat {
    * and they are in key order.
    */
   static byte[] historyPrefix(ByteString key) {
+    var bytes = key.toByteArray();
     int zeros = 0;
-    for (int i = 0; i < key.size(); i++) {
-      if (key.byteAt(i) == 0) {
+    for (byte b : bytes) {
+      if (b == 0) {
         zeros++;
       }
     }
-    var row = new byte[1 + key.size() + zeros + 2];
+    var row = new byte[1 + bytes.length + zeros + 2];
     row[0] = HISTORY;
     int at = 1;
-    for (int i = 0; i < key.size(); i++) {
-      byte b = key.byteAt(i);
+    for (byte b : bytes) {
       row[at++] = b;
       if (b == 0) {
         row[at++] = (byte) 0xff;
