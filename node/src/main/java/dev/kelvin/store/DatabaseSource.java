@@ -1,6 +1,7 @@
 package dev.kelvin.store;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.proto.mvccpb.KeyValue;
 import java.util.function.Predicate;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -190,7 +191,7 @@ final class DatabaseSource implements Source, AutoCloseable {
         version.create(),
         version.version(),
         version.lease(),
-        RowFormat.eventPayload(events.row(version)));
+        RowFormat.eventPayload(events.row(version.mod(), version.sub())));
   }
 
   /** A version never changes, so it does not matter that the cache shows a later state. */
@@ -204,8 +205,21 @@ final class DatabaseSource implements Source, AutoCloseable {
 
   /** Length of a version's value in bytes. The value itself is not loaded. */
   int valueSize(Version version) {
+    if (version.valueBytes() >= 0) {
+      return version.valueBytes();
+    }
     var start = new byte[RowFormat.EVENT_HEADER];
-    return RowFormat.eventPayloadSize(start, events.start(version, start));
+    return RowFormat.eventPayloadSize(start, events.start(version.mod(), version.sub(), start));
+  }
+
+  /** Like {@link Reader#previous}, for a change that this state has. */
+  KeyValue previous(Change change) {
+    if (change.previousMod() == 0 || change.revision() - 1 < meta.compact()) {
+      return null;
+    }
+    var key = RowFormat.event(change.previousMod(), change.previousSub());
+    var event = RowFormat.event(key, events.row(change.previousMod(), change.previousSub()));
+    return event.version().toKeyValue(event.key());
   }
 
   /** Releases what reading values has kept of the database, except for the snapshot. */

@@ -28,7 +28,11 @@ final class EventLookup implements AutoCloseable {
   private final boolean fixed;
   private ReadOptions stepping;
   private RocksIterator iterator;
-  private Version last;
+
+  /** Position of the event that was read last. */
+  private long lastMod;
+
+  private int lastSub;
 
   /** Number of versions in a row whose events followed each other closely. */
   private int run;
@@ -45,12 +49,12 @@ final class EventLookup implements AutoCloseable {
   }
 
   /** Returns the row of a version that exists. */
-  byte[] row(Version version) {
-    var key = RowFormat.event(version.mod(), version.sub());
+  byte[] row(long mod, int sub) {
+    var key = RowFormat.event(mod, sub);
     try {
-      var row = reaches(version, key) ? iterator.value() : db.get(events, options, key);
+      var row = reaches(mod, sub, key) ? iterator.value() : db.get(events, options, key);
       if (row == null) {
-        throw missing(version);
+        throw missing(mod, sub);
       }
       return row;
     } catch (RocksDBException e) {
@@ -59,13 +63,13 @@ final class EventLookup implements AutoCloseable {
   }
 
   /** Reads as much of such a row as fits into {@code start}. Returns the length of the row. */
-  int start(Version version, byte[] start) {
-    var key = RowFormat.event(version.mod(), version.sub());
+  int start(long mod, int sub, byte[] start) {
+    var key = RowFormat.event(mod, sub);
     try {
       int length =
-          reaches(version, key) ? iterator.value(start) : db.get(events, options, key, start);
+          reaches(mod, sub, key) ? iterator.value(start) : db.get(events, options, key, start);
       if (length == RocksDB.NOT_FOUND) {
-        throw missing(version);
+        throw missing(mod, sub);
       }
       return length;
     } catch (RocksDBException e) {
@@ -77,9 +81,10 @@ final class EventLookup implements AutoCloseable {
    * Moves the iterator to an event, if that pays. After a failure it returns false, so the lookup
    * meets the cause again and reports it.
    */
-  private boolean reaches(Version version, byte[] key) {
-    run = fixed && last != null && follows(version) ? Math.min(run, RUN) + 1 : 0;
-    last = version;
+  private boolean reaches(long mod, int sub, byte[] key) {
+    run = fixed && follows(mod, sub) ? Math.min(run, RUN) + 1 : 0;
+    lastMod = mod;
+    lastSub = sub;
     if (run < RUN) {
       return false;
     }
@@ -97,9 +102,8 @@ final class EventLookup implements AutoCloseable {
     return false;
   }
 
-  private boolean follows(Version version) {
-    long distance =
-        version.mod() == last.mod() ? version.sub() - last.sub() : version.mod() - last.mod();
+  private boolean follows(long mod, int sub) {
+    long distance = mod == lastMod ? sub - lastSub : mod - lastMod;
     return distance > 0 && distance <= STEPS;
   }
 
@@ -111,16 +115,14 @@ final class EventLookup implements AutoCloseable {
     return iterator;
   }
 
-  private static IllegalStateException missing(Version version) {
-    return new IllegalStateException(
-        "no event for live version " + version.mod() + "." + version.sub());
+  private static IllegalStateException missing(long mod, int sub) {
+    return new IllegalStateException("no event for live version " + mod + "." + sub);
   }
 
   /** Releases the iterator, which keeps memtables and files. This object can still be used. */
   @Override
   public void close() {
     run = 0;
-    last = null;
     if (iterator != null) {
       iterator.close();
       stepping.close();

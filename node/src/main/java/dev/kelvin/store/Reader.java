@@ -9,7 +9,7 @@ import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.Function;
 
 /** Reads a store. Thread-safe. */
 public interface Reader {
@@ -104,9 +104,18 @@ public interface Reader {
    *
    * @param from revision to begin at
    * @param sub order of the first change within that revision
-   * @param visitor returns false to end before a change
    */
-  ChangesRead changes(long from, int sub, Predicate<Change> visitor);
+  ChangesRead changes(long from, int sub, ChangeVisitor visitor);
+
+  /** Gets the changes of {@link #changes}. */
+  interface ChangeVisitor {
+    /**
+     * @param previous as {@link Reader#previous}, but faster if the replaced versions were written
+     *     one after the other; valid only during the call
+     * @return false to end before this change
+     */
+    boolean visit(Change change, Function<Change, KeyValue> previous);
+  }
 
   /**
    * Returns the version that a change replaced.

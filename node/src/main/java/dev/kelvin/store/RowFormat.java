@@ -36,6 +36,12 @@ final class RowFormat {
   /** Length of the part before the key in the value of an event row. */
   static final int EVENT_HEADER = 1 + 8 + 8 + 8 + 8 + 4 + 4;
 
+  /**
+   * Length of the row of a newest version. Earlier releases write it without the length of the
+   * value at its end, and ignore that field.
+   */
+  private static final int NOW_LENGTH = 40;
+
   private static final byte[] TOMBSTONE = {DELETE};
 
   private RowFormat() {}
@@ -112,12 +118,13 @@ final class RowFormat {
   }
 
   static byte[] nowValue(Version version) {
-    var row = new byte[36];
+    var row = new byte[NOW_LENGTH];
     LONG.set(row, 0, version.mod());
     INT.set(row, 8, version.sub());
     LONG.set(row, 12, version.create());
     LONG.set(row, 20, version.version());
     LONG.set(row, 28, version.lease());
+    INT.set(row, 36, version.valueBytes());
     return row;
   }
 
@@ -128,7 +135,8 @@ final class RowFormat {
         (long) LONG.get(row, 12),
         (long) LONG.get(row, 20),
         (long) LONG.get(row, 28),
-        null);
+        null,
+        row.length < NOW_LENGTH ? -1 : (int) INT.get(row, 36));
   }
 
   /**

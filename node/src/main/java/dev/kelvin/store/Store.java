@@ -20,7 +20,6 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -277,11 +276,11 @@ public final class Store implements StateMachine, Reader {
   }
 
   @Override
-  public ChangesRead changes(long from, int sub, Predicate<Change> visitor) {
+  public ChangesRead changes(long from, int sub, ChangeVisitor visitor) {
     return use(
         state -> {
           try (var source = DatabaseSource.snapshot(state.database())) {
-            return source.changes(from, sub, visitor);
+            return source.changes(from, sub, change -> visitor.visit(change, source::previous));
           }
         });
   }

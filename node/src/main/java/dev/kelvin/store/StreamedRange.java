@@ -186,12 +186,8 @@ public final class StreamedRange implements AutoCloseable {
     if (request.getKeysOnly() || row.version().value() != null) {
       return Ranges.kv(source, request, row).getSerializedSize();
     }
-    var version = source.cached(row.key(), row.version());
-    int bare = version.toKeyValue(row.key()).getSerializedSize();
-    if (version.value() != null) {
-      return bare;
-    }
-    int value = source.valueSize(version);
+    int bare = row.version().toKeyValue(row.key()).getSerializedSize();
+    int value = source.valueSize(row.version());
     return value == 0
         ? bare
         : bare + CodedOutputStream.computeTagSize(KeyValue.VALUE_FIELD_NUMBER) + delimited(value);

@@ -12,8 +12,14 @@ import dev.kelvin.proto.mvccpb.KeyValue;
  * @param version number of puts since then, from 1; 0 for a tombstone
  * @param lease ID of the attached lease, or 0
  * @param value null if it was not read
+ * @param valueBytes length of the value, which can be known although it was not read; -1 if not
  */
-record Version(long mod, int sub, long create, long version, long lease, ByteString value) {
+record Version(
+    long mod, int sub, long create, long version, long lease, ByteString value, int valueBytes) {
+  Version(long mod, int sub, long create, long version, long lease, ByteString value) {
+    this(mod, sub, create, version, lease, value, value == null ? -1 : value.size());
+  }
+
   static Version tombstone(long mod, int sub) {
     return new Version(mod, sub, 0, 0, 0, ByteString.EMPTY);
   }

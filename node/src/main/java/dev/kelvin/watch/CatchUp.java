@@ -1,11 +1,13 @@
 package dev.kelvin.watch;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.store.Change;
 import dev.kelvin.store.Reader;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Reads the changes in the store once for a group of lagging watches. The scan begins at the
@@ -51,7 +53,7 @@ final class CatchUp {
     }
   }
 
-  private boolean visit(Change change) {
+  private boolean visit(Change change, Function<Change, KeyValue> replaced) {
     boolean begins = change.revision() != revision;
     if (index.size() == 0
         || watches.closed()
@@ -65,20 +67,21 @@ final class CatchUp {
     index.visit(key, (_, found) -> matched.addAll(found));
     if (!matched.isEmpty()) {
       var pendingEvent = new PendingEvent(change);
-      matched.forEach(delivery -> add(delivery, pendingEvent));
+      matched.forEach(delivery -> add(delivery, pendingEvent, replaced));
       matched.clear();
     }
     return true;
   }
 
-  private void add(Delivery delivery, PendingEvent pendingEvent) {
+  private void add(
+      Delivery delivery, PendingEvent pendingEvent, Function<Change, KeyValue> replaced) {
     var watcher = delivery.watcher();
     if (!watcher.wants(pendingEvent.change())) {
       return;
     }
     boolean previous = watcher.request.previous();
     if (!pendingEvent.prepared(previous)) {
-      pendingEvent.prepare(previous, reader);
+      pendingEvent.prepare(previous, replaced);
       walked += pendingEvent.bytes(previous);
       gathered += pendingEvent.bytes(previous);
     }

@@ -75,7 +75,7 @@ final class Dispatch {
           if (bytes > watches.limits().gathered()) {
             return;
           }
-          event.prepare(range.previous, reader);
+          event.prepare(range.previous, reader::previous);
           bytes += event.bytes(range.previous);
         }
       }

@@ -1,8 +1,9 @@
 package dev.kelvin.watch;
 
 import dev.kelvin.proto.mvccpb.Event;
+import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.store.Change;
-import dev.kelvin.store.Reader;
+import java.util.function.Function;
 
 /**
  * A change that is about to be sent, and the events built from it. All watchers of the change share
@@ -35,7 +36,7 @@ final class PendingEvent {
    * Builds the event. Reads the previous value from the store if it is wanted, so no lock must be
    * held.
    */
-  void prepare(boolean previous, Reader reader) {
+  void prepare(boolean previous, Function<Change, KeyValue> replaced) {
     if (event == null) {
       event =
           Event.newBuilder()
@@ -44,7 +45,7 @@ final class PendingEvent {
               .build();
     }
     if (previous && withPrevious == null) {
-      var before = change.previousMod() == 0 ? null : reader.previous(change);
+      var before = change.previousMod() == 0 ? null : replaced.apply(change);
       withPrevious = before == null ? event : event.toBuilder().setPrevKv(before).build();
     }
   }

@@ -41,7 +41,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * A store in memory. A range finds single keys only, and nothing is kept of earlier revisions. It
@@ -237,7 +236,7 @@ public final class FakeStore implements Reader {
   }
 
   @Override
-  public ChangesRead changes(long from, int sub, Predicate<Change> visitor) {
+  public ChangesRead changes(long from, int sub, ChangeVisitor visitor) {
     return new ChangesRead(0, revision(), revision());
   }
 

@@ -1,15 +1,19 @@
 package dev.kelvin.store;
 
 import static dev.kelvin.store.Feed.bytes;
+import static dev.kelvin.store.Feed.compaction;
 import static dev.kelvin.store.Feed.delete;
 import static dev.kelvin.store.Feed.put;
+import static dev.kelvin.store.Feed.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.sim.SimStoreDirectory;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -35,10 +39,36 @@ class ChangesTest {
     database.retire();
     try (var store = Store.open(directory, StoreConfig.simulated())) {
       var told = new ArrayList<String>();
-      var read = store.changes(1, 0, c -> told.add(c.kv().getKey().toStringUtf8()));
+      var read = store.changes(1, 0, (c, _) -> told.add(c.kv().getKey().toStringUtf8()));
       assertEquals(List.of("a"), told);
       assertEquals(revision, read.through());
     }
+  }
+
+  @Test
+  void aScanGivesReplacedVersionsUntilTheyAreCompacted() {
+    try (var store = Store.open(directory, StoreConfig.simulated())) {
+      var feed = new Feed(store);
+      for (int i = 0; i < 100; i++) {
+        // Most replaced versions are neighbours.
+        feed.run(put("k%02d".formatted(i % 30 == 29 ? i - 20 : i), "v" + i));
+      }
+      var replaced = feed.read(range("k", "l")).getKvsList();
+      feed.run(delete("k", "l"));
+      feed.run(compaction(store.revision() - 1));
+      assertEquals(replaced, replacedByLastRevision(store));
+      feed.run(compaction(store.revision()));
+      assertEquals(Collections.nCopies(replaced.size(), null), replacedByLastRevision(store));
+    }
+  }
+
+  private static List<KeyValue> replacedByLastRevision(Store store) {
+    while (store.housekeep()) {
+      // Until the compacted versions are gone.
+    }
+    var replaced = new ArrayList<KeyValue>();
+    store.changes(store.revision(), 0, (change, previous) -> replaced.add(previous.apply(change)));
+    return replaced;
   }
 
   /** Otherwise a short change that waits for a watcher would keep the whole entry in memory. */

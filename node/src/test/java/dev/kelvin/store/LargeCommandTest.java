@@ -187,7 +187,7 @@ class LargeCommandTest {
     // The revision is free for another change: nothing of the half written one may show in it.
     feed.run(put("other", "new"));
     var changes = new ArrayList<Change>();
-    store.changes(store.revision(), 0, changes::add);
+    store.changes(store.revision(), 0, (change, _) -> changes.add(change));
     assertEquals(List.of(bytes("other")), changes.stream().map(c -> c.kv().getKey()).toList());
     assertEquals(KEYS, count());
   }

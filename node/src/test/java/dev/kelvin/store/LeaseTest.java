@@ -115,7 +115,7 @@ class LeaseTest {
         feed.outcomes.get(request));
     assertEquals(6, store.revision());
     var gone = new ArrayList<String>();
-    store.changes(6, 0, c -> gone.add(c.deletion() + c.kv().getKey().toStringUtf8()));
+    store.changes(6, 0, (c, _) -> gone.add(c.deletion() + c.kv().getKey().toStringUtf8()));
     assertEquals(List.of("truea", "trueb", "trued"), gone);
     assertEquals(1, feed.read(range("a", "z")).getCount());
     assertNull(store.lease(LEASE));

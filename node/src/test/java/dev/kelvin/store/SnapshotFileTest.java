@@ -252,7 +252,7 @@ class SnapshotFileTest {
                   store.range(
                       range("key-", "key.").toBuilder().setRevision(now - 1).build(), false))
               .error());
-      assertEquals(now, store.changes(revision, 0, change -> true).compacted());
+      assertEquals(now, store.changes(revision, 0, (change, _) -> true).compacted());
       feed.run(put("key-0", "new"));
       var key = feed.read(range("key-0", "key-1")).getKvs(0);
       assertEquals(now + 1, key.getModRevision());

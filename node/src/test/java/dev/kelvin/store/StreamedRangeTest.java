@@ -18,6 +18,7 @@ import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.sim.SimStoreDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -98,6 +99,27 @@ class StreamedRangeTest {
       }
       assertEquals(then, rest(listing, 20));
     }
+  }
+
+  @Test
+  void rowsOfEarlierReleasesWithoutTheLengthOfTheValueAreMeasured() throws Exception {
+    for (int i = 0; i < 20; i++) {
+      feed.run(put("k" + i, "x".repeat(i * 20)));
+    }
+    var written = feed.read(range("k", "l"));
+    store.flush();
+    store.close();
+    var database = Database.open(directory.env(), directory.live(), StoreConfig.simulated(), false);
+    var rows = new RowBatch(database.events().getID());
+    for (int i = 0; i < 15; i++) {
+      var row = RowFormat.now(bytes("k" + i));
+      rows.put(row, Arrays.copyOf(database.get(row), 36));
+    }
+    database.write(rows);
+    database.flush();
+    database.retire();
+    open();
+    assertEquals(new Outcome.Done(written), read(store, range("k", "l"), 20));
   }
 
   @Test
@@ -312,7 +334,7 @@ class StreamedRangeTest {
     Files.write(largest, content);
     try (var damaged = Store.open(FileStoreDirectory.open(dir), config);
         var listing = damaged.list(range("a", ""))) {
-      var e = assertThrows(StoreException.class, listing::measure);
+      var e = assertThrows(StoreException.class, () -> measure(listing));
       assertEquals(e, damaged.failure().orElseThrow());
     }
   }

@@ -311,7 +311,7 @@ class LargeRevisionTest {
   /** Returns everything that the store has changed. */
   private List<Change> changes() {
     var changes = new ArrayList<Change>();
-    store.changes(1, 0, changes::add);
+    store.changes(1, 0, (change, _) -> changes.add(change));
     return changes;
   }
 

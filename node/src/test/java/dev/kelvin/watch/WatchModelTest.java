@@ -203,7 +203,7 @@ class WatchModelTest {
               history.addAll(changes);
             } else {
               long told = history.isEmpty() ? 0 : history.getLast().revision();
-              source.changes(told + 1, 0, history::add);
+              source.changes(told + 1, 0, (change, _) -> history.add(change));
             }
           }
         });
