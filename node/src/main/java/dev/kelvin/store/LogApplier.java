@@ -25,7 +25,8 @@ import org.rocksdb.Slice;
  * </ol>
  *
  * <p>After a crash in the first step, the entry is applied again. After a crash in the third step,
- * that step is repeated.
+ * that step is repeated. The deletion of neighbouring keys needs no third step ({@link
+ * StreamedWrite#indexAsRange}).
  */
 final class LogApplier {
   /**
@@ -187,12 +188,12 @@ final class LogApplier {
           var run = new Run(state, batch, before, false);
           run.carryOut(number);
           state.flush();
-          boolean changed = state.revision() > before.revision();
-          run.publish(number, last, !changed);
-          if (changed) {
-            index(state.previousLeases());
-          } else {
+          boolean indexed = state.revision() == before.revision() || state.indexAsRange(last);
+          run.publish(number, last, indexed);
+          if (indexed) {
             unfinished = false;
+          } else {
+            index(state.previousLeases());
           }
         }
       }

@@ -19,6 +19,7 @@ final class RowBatch {
   private static final byte VALUE = 1;
   private static final byte FAMILY_DELETION = 4;
   private static final byte FAMILY_VALUE = 5;
+  private static final byte RANGE_DELETION = 15;
   private static final int FIRST_SIZE = 16 << 10;
 
   /**
@@ -49,6 +50,15 @@ final class RowBatch {
 
   void delete(byte[] key) {
     table(key).begin(DELETION, key.length).string(key);
+  }
+
+  /**
+   * Deletes the rows from {@code first} to {@code last}, both included, with one record. Each such
+   * record slows reads until a compaction removes it, so this pays only for very many rows.
+   */
+  void delete(byte[] first, byte[] last) {
+    var end = RowFormat.successor(last);
+    table(first).begin(RANGE_DELETION, first.length + end.length).string(first).string(end);
   }
 
   void putEvent(byte[] key, byte[] value) {

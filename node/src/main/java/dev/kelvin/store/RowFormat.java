@@ -67,6 +67,11 @@ final class RowFormat {
     return new byte[] {(byte) (table + 1)};
   }
 
+  /** Returns the bound right after one row. */
+  static byte[] successor(byte[] row) {
+    return Arrays.copyOf(row, row.length + 1);
+  }
+
   static byte[] lease(long id) {
     var row = new byte[9];
     row[0] = LEASE;

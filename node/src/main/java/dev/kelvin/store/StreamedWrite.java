@@ -17,13 +17,21 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
   private final LeaseBatch leases;
   private final RowBatch rows;
   private final long partBytes;
-  private boolean written;
 
   /** Lease of all versions that were replaced so far; has no meaning if their leases differ. */
   private long previousLease;
 
   private boolean previousLeasesDiffer;
   private boolean superseded;
+
+  /** Number of changes so far. */
+  private long changes;
+
+  /** Whether these are all deletions, in key order. */
+  private boolean deletesInOrder = true;
+
+  private ByteString firstKey;
+  private ByteString lastKey;
 
   /**
    * @param leases belongs to the batch that publishes this command
@@ -69,7 +77,7 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
   }
 
   private DatabaseSource source(long at) {
-    if (at <= before.revision() || !written) {
+    if (at <= before.revision() || changes == 0) {
       return before;
     }
     flush();
@@ -98,7 +106,13 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
       superseded = true;
     }
     rows.putVersion(key, version, previous);
-    written = true;
+    if (changes++ == 0) {
+      firstKey = key;
+    } else {
+      deletesInOrder &= ByteString.unsignedLexicographicalComparator().compare(lastKey, key) < 0;
+    }
+    deletesInOrder &= version.deleted();
+    lastKey = key;
     if (rows.size() >= partBytes) {
       flush();
     }
@@ -112,6 +126,36 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
     return previousLeasesDiffer
         ? new LeaseRows(after)::previousLease
         : event -> event.previousMod() == 0 ? 0 : previousLease;
+  }
+
+  /**
+   * Adds the changes of the rows of newest versions and of leases' keys to a batch, if two records
+   * can hold them. This is so if the command has only deleted neighbouring keys with the same lease
+   * or with none.
+   *
+   * @return false if it has added nothing
+   */
+  boolean indexAsRange(RowBatch batch) {
+    // A single key can have a lease of its own, which would have to end.
+    if (changes < 2 || !deletesInOrder || previousLeasesDiffer || !changedNeighbours()) {
+      return false;
+    }
+    batch.delete(RowFormat.now(firstKey), RowFormat.now(lastKey));
+    if (previousLease != 0) {
+      batch.delete(
+          RowFormat.attached(previousLease, firstKey), RowFormat.attached(previousLease, lastKey));
+    }
+    return true;
+  }
+
+  /** Returns whether no other key lies among the deleted ones. */
+  private boolean changedNeighbours() {
+    try (var keys = before.onceFrom(firstKey.toByteArray())) {
+      for (long i = 0; i < changes; i++) {
+        keys.next();
+      }
+      return keys.key().equals(lastKey);
+    }
   }
 
   /** Writes the rows collected so far to the database. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.proto.etcdserverpb.CompactionRequest;
+import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kelvin.proto.etcdserverpb.MoveLeaderRequest;
@@ -126,6 +127,32 @@ class RollingUpgrade {
       leader.maintenance().moveLeader(MoveLeaderRequest.newBuilder().setTargetID(id).build());
       upgraded.await("it leads", Duration.ofSeconds(10), upgraded::leads);
       catchUpBySnapshot(cluster, leader, released);
+    }
+  }
+
+  /** This build writes such a deletion in a way of its own. */
+  @Test
+  void keysThatALargeCommandDeletedStayDeletedAfterADowngrade() throws Exception {
+    try (var cluster = LocalCluster.alone(dir)) {
+      var node = cluster.nodes.getFirst();
+      for (int i = 0; i < 20; i++) {
+        // Together the keys are more than one write holds.
+        Kv.put(node, "k" + i + "x".repeat(500_000), "deleted");
+      }
+      Kv.put(node, "l", "stays");
+      var all = Kv.range("k").toBuilder().setRangeEnd(ByteString.copyFromUtf8("m")).build();
+      node.kv()
+          .deleteRange(
+              DeleteRangeRequest.newBuilder()
+                  .setKey(all.getKey())
+                  .setRangeEnd(ByteString.copyFromUtf8("l"))
+                  .build());
+      Kv.put(node, "k5", "among them");
+      var left = node.kv().range(all).getKvsList();
+      assertEquals(2, left.size());
+      node.stop();
+      node.runs(released).start().awaitReady();
+      assertEquals(left, node.kv().range(all).getKvsList());
     }
   }
 

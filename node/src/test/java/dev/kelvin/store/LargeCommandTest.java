@@ -23,6 +23,7 @@ import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands that change more keys than one write holds: the store's bound is a few keys here. */
@@ -52,8 +53,20 @@ class LargeCommandTest {
     feed = new Feed(store);
   }
 
+  /** Makes the deletion of all keys one that needs a third step, because their leases differ. */
+  private void attachOneKey() {
+    feed.run(grant(8, 100));
+    feed.run(put("k100", "", 8));
+  }
+
   private long count() {
     return feed.read(range("k", "l")).getCount();
+  }
+
+  private List<String> keys() {
+    return feed.read(range("a", "z")).getKvsList().stream()
+        .map(kv -> kv.getKey().toStringUtf8())
+        .toList();
   }
 
   /** Has something done as soon as a revision is the current one. */
@@ -72,14 +85,18 @@ class LargeCommandTest {
         });
   }
 
-  @Test
-  void readersMeetAllOfItOrNothing() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void readersMeetAllOfItOrNothing(boolean thirdStep) {
     fill(0);
+    if (thirdStep) {
+      attachOneKey();
+    }
     long before = store.revision();
     var counts = new ArrayList<Long>();
     whenChanged(
         (changes, revision) -> {
-          // The newest versions are not indexed yet; whoever reads now must not notice.
+          // The newest versions may not be indexed yet; whoever reads now must not notice.
           counts.add(count());
           assertEquals(0, feed.read(range("k007", "")).getCount());
           assertEquals(
@@ -111,11 +128,11 @@ class LargeCommandTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aCrashAfterItsRevisionBecameTheCurrentOneLosesNothing(boolean flushed) {
+  @CsvSource({"false, other", "true, other", "false, k100 among them", "true, k100 among them"})
+  void aCrashAfterItsRevisionBecameTheCurrentOneLosesNothing(boolean flushed, String other) {
     feed.run(grant(7, 100));
     fill(7);
-    feed.run(put("other", "stays"));
+    feed.run(put(other, "stays"));
     store.flush();
     long applied = store.applied().index();
     whenChanged(
@@ -132,20 +149,47 @@ class LargeCommandTest {
       assertEquals(applied + 1, store.applied().index());
     } else {
       assertEquals(applied, store.applied().index());
-      assertEquals(KEYS, count());
+      assertEquals(KEYS + 1, feed.read(range("a", "z")).getCount());
       feed.run(command);
     }
-    assertEquals(0, count());
+    assertEquals(List.of(other), keys());
     assertNull(store.lease(7));
     assertNull(store.leaseKeys(7));
-    assertEquals(1, feed.read(range("other", "")).getCount());
     feed.run(grant(7, 100));
     assertEquals(List.of(), store.leaseKeys(7).keys());
   }
 
   @Test
+  void keysBesideDeletedOnesStayWithTheirLeaseAndDeletedOnesCanReturn() {
+    feed.run(grant(7, 100));
+    fill(7);
+    feed.run(put("k198\0", "", 7));
+    feed.run(delete("k001", "k198\0"));
+    feed.run(put("k050", "again", 7));
+    store.flush();
+    reopen();
+    var left = List.of("k000", "k050", "k198\0", "k199");
+    assertEquals(left, keys());
+    assertEquals(left.stream().map(Feed::bytes).toList(), store.leaseKeys(7).keys());
+    assertEquals(1, feed.read(range("k050", "")).getKvs(0).getVersion());
+  }
+
+  /** The first and the last deleted key are as far apart as if all were neighbours. */
+  @Test
+  void aKeyBetweenRangesThatAreDeletedInAnyOrderStays() {
+    fill(0);
+    var txn = TxnRequest.newBuilder();
+    for (var range : List.of(delete("k000", "k100"), delete("k199", "l"), delete("k101", "k199"))) {
+      txn.addSuccess(RequestOp.newBuilder().setRequestDeleteRange(range));
+    }
+    feed.run(txn.build());
+    assertEquals(List.of("k100"), keys());
+  }
+
+  @Test
   void anInterruptedLargeCommandIsCompletedWithoutAnotherEntry() {
     fill(0);
+    attachOneKey();
     whenChanged(
         (_, _) -> {
           throw new IllegalStateException("broken off, as by a full disk");
