@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 class FullDiskBackgroundTest implements Transport {
   private static final int KEYS = 200;
   private static final long FOLLOWER = 2;
+  private static final long LEASE = 7;
 
   private final Store store = Store.open(new SimStoreDirectory(), StoreConfig.simulated());
   private final DurableLog log =
@@ -46,8 +47,10 @@ class FullDiskBackgroundTest implements Transport {
   @BeforeEach
   void fill() {
     var feed = new Feed(store);
+    feed.add(Feed.grant(LEASE, 60));
     for (int i = 0; i < KEYS; i++) {
-      feed.add(Feed.put("k%03d".formatted(i), "v".repeat(100)));
+      // Keys with different leases are deleted in steps, between which the disk can become full.
+      feed.add(Feed.put("k%03d".formatted(i), "v".repeat(100), i % 2 * LEASE));
     }
     feed.add(Feed.compaction(KEYS));
     log.append(null, feed.apply());
@@ -131,7 +134,7 @@ class FullDiskBackgroundTest implements Transport {
     var loop = loop(full);
     loop.logGrown();
     work(loop);
-    assertEquals(List.of(KEYS + 1L), truncations);
+    assertEquals(List.of(KEYS + 2L), truncations);
   }
 
   @Override
