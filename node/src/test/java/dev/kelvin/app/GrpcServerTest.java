@@ -28,6 +28,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the gRPC server does for every service. */
 @QuarkusTest
@@ -85,28 +87,35 @@ class GrpcServerTest extends ServerTestBase {
     assertEquals(Status.Code.UNIMPLEMENTED, refusal.getStatus().getCode());
   }
 
-  @Test
-  void reflectionListsTheServicesAndNoOthers() throws Exception {
+  /** Both versions have the same messages. */
+  @ParameterizedTest
+  @ValueSource(strings = {"v1", "v1alpha"})
+  void reflectionListsTheServicesAndNoOthers(String version) throws Exception {
+    var method =
+        ServerReflectionGrpc.getServerReflectionInfoMethod().toBuilder()
+            .setFullMethodName(
+                "grpc.reflection." + version + ".ServerReflection/ServerReflectionInfo")
+            .build();
     var answer = new CompletableFuture<ServerReflectionResponse>();
     var requests =
-        ServerReflectionGrpc.newStub(channel)
-            .serverReflectionInfo(
-                new StreamObserver<>() {
-                  @Override
-                  public void onNext(ServerReflectionResponse response) {
-                    answer.complete(response);
-                  }
+        ClientCalls.asyncBidiStreamingCall(
+            channel.newCall(method, CallOptions.DEFAULT),
+            new StreamObserver<>() {
+              @Override
+              public void onNext(ServerReflectionResponse response) {
+                answer.complete(response);
+              }
 
-                  @Override
-                  public void onError(Throwable problem) {
-                    answer.completeExceptionally(problem);
-                  }
+              @Override
+              public void onError(Throwable problem) {
+                answer.completeExceptionally(problem);
+              }
 
-                  @Override
-                  public void onCompleted() {
-                    answer.completeExceptionally(new IllegalStateException("no answer"));
-                  }
-                });
+              @Override
+              public void onCompleted() {
+                answer.completeExceptionally(new IllegalStateException("no answer"));
+              }
+            });
     requests.onNext(ServerReflectionRequest.newBuilder().setListServices("*").build());
     var names =
         answer.get(10, TimeUnit.SECONDS).getListServicesResponse().getServiceList().stream()

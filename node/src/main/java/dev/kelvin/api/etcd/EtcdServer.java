@@ -23,8 +23,6 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.quarkus.grpc.reflection.service.ReflectionServiceV1;
-import io.quarkus.grpc.reflection.service.ReflectionServiceV1alpha;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -203,8 +201,7 @@ public final class EtcdServer implements AutoCloseable {
     inner.builder().protocolNegotiator(direct);
     builder.protocolNegotiator(
         tls.before(ProtocolDetector.negotiator(direct, new HttpRelay(addresses.http(), tls))));
-    builder.addService(new ReflectionServiceV1(definitions));
-    builder.addService(new ReflectionServiceV1alpha(definitions));
+    builder.addServices(Reflection.of(definitions));
     return builder;
   }
 

@@ -9,14 +9,13 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.AttributeKey;
 import io.quarkus.arc.Arc;
 import io.quarkus.vertx.http.HttpServerOptionsCustomizer;
+import io.vertx.core.Context;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.impl.HttpServerConnection;
 import jakarta.inject.Singleton;
-import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.eclipse.microprofile.config.ConfigProvider;
 
 /**
  * Adds handlers to each connection of the HTTP port. {@link SlowRequestTimeout} limits the time
@@ -44,23 +43,17 @@ public final class HttpConnections extends ChannelInitializerExtension {
   private static final AttributeKey<Boolean> RELAYED =
       AttributeKey.valueOf(HttpConnections.class, "relayed");
 
-  /** The HTTP port; 0 until it is known. The system may choose it when the port opens. */
-  private int port;
-
   private PortTls tls;
 
+  /**
+   * Only the HTTP port accepts connections on a thread of Vert.x. Other nodes connect before
+   * Quarkus has started, so its configuration cannot tell the port.
+   */
   @Override
   public void postInitializeServerChildChannel(Channel channel) {
-    if (channel.localAddress() instanceof InetSocketAddress local && local.getPort() == port()) {
+    if (Context.isOnVertxThread()) {
       channel.pipeline().addFirst(new Entry(this::tls));
     }
-  }
-
-  private synchronized int port() {
-    if (port == 0) {
-      port = ConfigProvider.getConfig().getValue("quarkus.http.port", Integer.class);
-    }
-    return port;
   }
 
   private synchronized PortTls tls() {
@@ -77,9 +70,8 @@ public final class HttpConnections extends ChannelInitializerExtension {
   }
 
   /**
-   * Adds the handlers when the first bytes arrive. Vert.x has added its own by then. Another port
-   * of this node can have the same number at another address. Its connections have no HTTP decoder,
-   * and get no handlers.
+   * Adds the handlers when the first bytes arrive. Vert.x has added its own by then. A connection
+   * without an HTTP decoder gets none.
    */
   static final class Entry extends ChannelInboundHandlerAdapter {
     private final Supplier<PortTls> tls;
