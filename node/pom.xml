@@ -101,6 +101,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
+            <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
             <!-- These nodes live for seconds, in which the optimizing compiler takes more than it gives. -->
             <kelvin.node.jvm>-XX:TieredStopAtLevel=1</kelvin.node.jvm>
           </systemPropertyVariables>
