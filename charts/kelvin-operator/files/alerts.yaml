@@ -25,7 +25,7 @@ groups:
     annotations:
       summary: "KvCluster {{ $labels.namespace }}/{{ $labels.name }} serves nobody"
       description: >-
-        The operator finds no leader that a majority follows.
+        The operator finds no leader that a majority follows, or no pod is ready.
         "kubectl -n {{ $labels.namespace }} describe kv {{ $labels.name }}" says why, in its conditions and events.
 
   - alert: KelvinQuorumAtRisk

@@ -4,6 +4,7 @@ import dev.kelvin.operator.decide.Alarms.Trouble;
 import dev.kelvin.operator.decide.Condition.Type;
 import dev.kelvin.operator.facts.Operation;
 import dev.kelvin.operator.facts.Operation.Kind;
+import dev.kelvin.operator.facts.Pod;
 import dev.kelvin.operator.facts.Refusal;
 import dev.kelvin.operator.facts.StatefulSet;
 import java.util.ArrayList;
@@ -73,9 +74,19 @@ final class Conditions {
     return new Condition(Type.READY, false, why.reason(), why.message());
   }
 
-  /** Whether clients can read and write. This requires a leader that a quorum hears. */
+  /**
+   * Whether clients can read and write. This requires a leader that a quorum hears, and a ready
+   * pod. A node can lead before its client port is open.
+   */
   private static Condition available(View view) {
     if (view.serving().isPresent()) {
+      if (!anyPodReady(view)) {
+        return new Condition(
+            Type.AVAILABLE,
+            false,
+            "NoPodReady",
+            "there is a leader, but the client service has no ready pod");
+      }
       var voters = view.voters();
       return new Condition(
           Type.AVAILABLE,
@@ -93,6 +104,10 @@ final class Conditions {
           : new Condition(Type.AVAILABLE, false, "NoMemberAnswers", silence(view));
     }
     return new Condition(Type.AVAILABLE, false, Leadership.reason(view), Leadership.message(view));
+  }
+
+  private static boolean anyPodReady(View view) {
+    return view.facts().pods().stream().anyMatch(Pod::ready);
   }
 
   private static boolean unfounded(View view) {
@@ -246,7 +261,9 @@ final class Conditions {
           Type.DEGRADED,
           false,
           "AllWell",
-          view.serving().isPresent() ? "every member is healthy" : "no trouble is known");
+          view.serving().isPresent() && anyPodReady(view)
+              ? "every member is healthy"
+              : "no trouble is known");
     }
     return new Condition(
         Type.DEGRADED,

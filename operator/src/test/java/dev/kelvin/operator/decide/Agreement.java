@@ -7,11 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kelvin.operator.decide.Condition.Type;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** What holds of conditions whatever they are about: no two of them say what cannot both be so. */
 public final class Agreement {
+  /** The reasons for which every new cluster is unavailable at first. Nothing is wrong then. */
+  private static final Set<String> OF_A_START = Set.of("NotFounded", "NoPodReady");
+
   private Agreement() {}
 
   /**
@@ -43,7 +47,7 @@ public final class Agreement {
     if (stalled) {
       assertTrue(degraded && !progressing, conditions::toString);
     }
-    if (!available && !by.get(Type.AVAILABLE).reason().equals("NotFounded")) {
+    if (!available && !OF_A_START.contains(by.get(Type.AVAILABLE).reason())) {
       assertTrue(degraded, conditions::toString);
     }
     if (by.get(Type.DEGRADED).message().equals("every member is healthy")) {

@@ -43,6 +43,17 @@ class ConditionsTest {
     assertFalse(of(given, Type.READY).holds());
   }
 
+  /** Scripts wait for this condition, and connect at once. */
+  @Test
+  void aClusterIsAvailableOnlyWhenItsClientServiceHasAPod() {
+    var given = Given.cluster(3);
+    given.pods.values().forEach(p -> p.ready = false);
+    assertFalse(of(given, Type.AVAILABLE).holds());
+    assertEquals("NoPodReady", of(given, Type.AVAILABLE).reason());
+    given.pods.get(1).ready = true;
+    assertTrue(of(given, Type.AVAILABLE).holds());
+  }
+
   private static Condition of(Given given, Type type) {
     return given.decision().conditions().stream()
         .filter(c -> c.type() == type)
@@ -59,6 +70,7 @@ class ConditionsTest {
             g -> g.lose(0),
             g -> g.lose(1),
             g -> g.pods.values().forEach(p -> p.unreachable()),
+            g -> g.pods.values().forEach(p -> p.ready = false),
             g -> g.leader = -1,
             g -> g.paused = true,
             g -> g.outdated(2),
