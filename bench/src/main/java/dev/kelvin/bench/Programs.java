@@ -33,6 +33,6 @@ final class Programs {
 
   private static synchronized void endAll() {
     ending = true;
-    RUNNING.forEach(Process::destroyForcibly);
+    RUNNING.forEach(process -> process.destroyForcibly().onExit().join());
   }
 }
