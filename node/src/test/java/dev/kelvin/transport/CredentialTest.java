@@ -1,10 +1,12 @@
-package dev.kelvin.tls;
+package dev.kelvin.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.checker.process.TestCa;
+import dev.kelvin.tls.Credential;
+import dev.kelvin.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
