@@ -67,8 +67,9 @@
     <spotless-plugin.version>3.1.0</spotless-plugin.version>
     <google-java-format.version>1.33.0</google-java-format.version>
 
-    <!-- For all JVMs that run tests. They live for seconds, in which the optimizing compiler takes more than it gives. -->
-    <kelvin.test.jvm>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.lang=ALL-UNNAMED -XX:+UseSerialGC -XX:TieredStopAtLevel=1</kelvin.test.jvm>
+    <!-- Most JVMs that run tests live for seconds, in which the optimizing compiler takes more than it gives. -->
+    <kelvin.test.compiler>-XX:TieredStopAtLevel=1</kelvin.test.compiler>
+    <kelvin.test.jvm>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.lang=ALL-UNNAMED -XX:+UseSerialGC ${kelvin.test.compiler}</kelvin.test.jvm>
   </properties>
 
   <dependencyManagement>

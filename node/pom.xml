@@ -102,8 +102,8 @@
         <configuration>
           <systemPropertyVariables>
             <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
-            <!-- These nodes live for seconds, in which the optimizing compiler takes more than it gives. -->
-            <kelvin.node.jvm>-XX:TieredStopAtLevel=1</kelvin.node.jvm>
+            <!-- These nodes live for seconds, in which the optimizing compiler and compiling ahead take more than they give. -->
+            <kelvin.node.jvm>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining</kelvin.node.jvm>
           </systemPropertyVariables>
         </configuration>
         <executions>

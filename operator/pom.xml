@@ -12,6 +12,11 @@
   <name>Kelvin operator</name>
   <description>Runs Kelvin clusters on Kubernetes</description>
 
+  <properties>
+    <!-- The tests of the model repeat the same decisions, so the optimizing compiler pays if it inlines little. -->
+    <kelvin.test.compiler>-XX:FreqInlineSize=50 -XX:MaxInlineLevel=5 -XX:InlineSmallCode=500</kelvin.test.compiler>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.kelvin</groupId>

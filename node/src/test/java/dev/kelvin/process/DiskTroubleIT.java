@@ -18,10 +18,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes whose disks fill up, by their own writes and from outside, and empty again. */
+@Tag("beside-others")
 class DiskTroubleIT {
   private static final String[] SMALL = {
     "--log-segment-size", "4MiB",

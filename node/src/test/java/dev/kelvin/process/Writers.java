@@ -54,7 +54,7 @@ final class Writers implements AutoCloseable {
               .setValue(ByteString.copyFromUtf8(Long.toString(n)))
               .build();
       long began = System.nanoTime();
-      while (true) {
+      while (running) {
         try {
           KVGrpc.newBlockingStub(channels.get(at % channels.size()))
               .withDeadlineAfter(2, TimeUnit.SECONDS)

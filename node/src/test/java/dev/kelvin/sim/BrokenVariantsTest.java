@@ -10,12 +10,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The simulation is worth what it finds: each known mistake must be found, and soon. */
 class BrokenVariantsTest {
   enum Variant {
-    VOTE_FORGOTTEN_OVER_A_RESTART(BrokenVariants::voteForgotten, 73, 150),
-    OLDER_TERM_COMMITTED_BY_COUNTING(BrokenVariants::olderTermCommitted, 23, 300),
+    VOTE_FORGOTTEN_OVER_A_RESTART(BrokenVariants::voteForgotten, 60, 150),
+    OLDER_TERM_COMMITTED_BY_COUNTING(BrokenVariants::olderTermCommitted, 9, 300),
     ACKNOWLEDGED_BEFORE_SYNC(BrokenVariants::acknowledgedBeforeSync, 1, 20),
     READ_WITHOUT_CONFIRMED_LEADERSHIP(BrokenVariants::unconfirmedRead, 3, 100),
     READ_JOINS_A_ROUND_UNDER_WAY(BrokenVariants::joinedRead, 45, 150),
-    SECOND_CHANGE_BEFORE_THE_FIRST_COMMITTED(BrokenVariants::changeBesideChange, 4, 100),
+    SECOND_CHANGE_BEFORE_THE_FIRST_COMMITTED(BrokenVariants::changeBesideChange, 2, 100),
     APPLIED_INDEX_APART_FROM_ITS_DATA(BrokenVariants::appliedIndexApart, 1, 20);
 
     private final Supplier<Sabotage> sabotage;
