@@ -26,33 +26,49 @@ final class MemoryTrimmer {
   /** With more than this in use, the pause of a full collection could cause an election. */
   private static final long MAX_USED_BYTES = 512 << 20;
 
+  /**
+   * A heap that has grown less since it was trimmed is not worth the pause of a full collection.
+   */
+  private static final long MIN_GROWTH_BYTES = 16 << 20;
+
+  /** A larger heap is worth it anyway: what kept it large may have become garbage. */
+  private static final long MAX_KEPT_BYTES = 128 << 20;
+
   private final LongSupplier collections;
-  private final Runnable trim;
+  private final LongSupplier heapBytes;
+  private final Runnable trimStore;
+  private final Runnable trimHeap;
   private long counted;
   private boolean burst;
+  private long trimmedBytes;
 
   /**
    * @param collections tells the number of collections since the start
+   * @param heapBytes tells the size of the heap, including its free space
    */
-  MemoryTrimmer(LongSupplier collections, Runnable trim) {
+  MemoryTrimmer(
+      LongSupplier collections, LongSupplier heapBytes, Runnable trimStore, Runnable trimHeap) {
     this.collections = collections;
-    this.trim = trim;
+    this.heapBytes = heapBytes;
+    this.trimStore = trimStore;
+    this.trimHeap = trimHeap;
     counted = collections.getAsLong();
   }
 
   /** Looks after the memory until the process ends. */
   static void start(Node node) {
-    Runnable trim =
-        () -> {
-          node.trimMemory();
-          trimHeap();
-        };
+    var trimmer =
+        new MemoryTrimmer(
+            MemoryTrimmer::collections,
+            Runtime.getRuntime()::totalMemory,
+            node::trimMemory,
+            MemoryTrimmer::collect);
     var thread = Thread.ofPlatform().name("kelvin-memory").daemon().factory();
     PeriodicTask.start(
         Executors.newSingleThreadScheduledExecutor(thread),
         PERIOD_MILLIS,
         "The look at the memory",
-        new MemoryTrimmer(MemoryTrimmer::collections, trim)::look);
+        trimmer::look);
   }
 
   /** Called at the end of each period. */
@@ -63,7 +79,11 @@ final class MemoryTrimmer {
       burst = true;
     } else if (burst && recent <= QUIET) {
       burst = false;
-      trim.run();
+      trimStore.run();
+      if (heapBytes.getAsLong() > Math.min(trimmedBytes + MIN_GROWTH_BYTES, MAX_KEPT_BYTES)) {
+        trimHeap.run();
+        trimmedBytes = heapBytes.getAsLong();
+      }
     }
   }
 
@@ -74,7 +94,7 @@ final class MemoryTrimmer {
   }
 
   /** The limit for free heap holds only for this collection. Under load it would cause more. */
-  private static void trimHeap() {
+  private static void collect() {
     var runtime = Runtime.getRuntime();
     if (runtime.totalMemory() - runtime.freeMemory() > MAX_USED_BYTES) {
       return;
