@@ -95,7 +95,7 @@ record ResultPage(Given given, String versions, Verdicts verdicts) {
         spread over the nodes.
         - **Rounds:** %s rounds of %s s, each after %s s of warm-up. The systems take turns. A row \
         shows the median of the rounds. Before the first round, both systems got each kind of call \
-        for %s s.
+        for %s s. The watchers get fewer puts, so their warm-up takes %d times as long.
         - **CPU** is the CPU time of the three nodes together, per operation.
         - **One client** sends one request at a time, to the leader.
         - **Start:** the first 30 s begin when all nodes of a system have restarted and serve.
@@ -120,6 +120,7 @@ record ResultPage(Given given, String versions, Verdicts verdicts) {
             Table.plain(given.decimal("--duration"), 0),
             Table.plain(given.decimal("--warm-up"), 0),
             Table.plain(given.decimal("--first-warm-up"), 0),
+            Standing.FIRST_WARM_UP_FACTOR,
             Pages.PUTS_PER_SECOND,
             verdicts.table().markdown());
   }

@@ -12,6 +12,10 @@ import java.util.function.ToDoubleFunction;
  */
 public final class Standing {
   private static final int CONNECTIONS = 12;
+
+  /** Paced puts are fewer than the calls of a closed loop, so their warm-up is longer. */
+  static final int FIRST_WARM_UP_FACTOR = 4;
+
   private static final Duration WARM_UP = Duration.ofSeconds(3);
   private static final Duration MEASURE = Duration.ofSeconds(8);
 
@@ -30,7 +34,7 @@ public final class Standing {
    * Measures two clusters that are empty and serve requests, and adds the results to {@code
    * verdicts}.
    *
-   * @param firstWarmUp the warm-up of each cluster before the first round
+   * @param firstWarmUp the warm-up that a closed loop gets before the first round
    */
   static void watchers(
       Watchers.Pattern pattern,
@@ -49,7 +53,10 @@ public final class Standing {
       double before = Comparison.largestMib(side.cluster);
       side.watchers = new Watchers(side.connections, pattern);
       side.watchersMib = Comparison.largestMib(side.cluster) - before;
-      side.watchers.run(firstWarmUp, Duration.ofMillis(1), side.cluster.pids());
+      side.watchers.run(
+          firstWarmUp.multipliedBy(FIRST_WARM_UP_FACTOR),
+          Duration.ofMillis(1),
+          side.cluster.pids());
     }
     for (int round = 1; round <= rounds; round++) {
       for (var side : List.of(first, second)) {
