@@ -18,6 +18,9 @@ import org.rocksdb.Slice;
 final class GarbageCollector {
   private static final byte[] ROW = RowFormat.meta("physical");
 
+  /** A piece ends when its removals have this size. Each removal contains the whole key. */
+  private static final int PIECE_BYTES = 1 << 20;
+
   private final Database database;
   private final int events;
   private final StoreMeter meter;
@@ -73,7 +76,9 @@ final class GarbageCollector {
         var options = new ReadOptions().setIterateUpperBound(end).setFillCache(false);
         var iterator = database.db().newIterator(database.events(), options)) {
       iterator.seek(RowFormat.event(nextMod, nextSub));
-      for (int i = 0; i < events && iterator.isValid(); i++, iterator.next()) {
+      for (int i = 0;
+          i < events && batch.size() < PIECE_BYTES && iterator.isValid();
+          i++, iterator.next()) {
         var row = iterator.key();
         removed += remove(batch, RowFormat.event(row, iterator.value()));
         mod = RowFormat.eventMod(row);

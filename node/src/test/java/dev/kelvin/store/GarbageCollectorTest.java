@@ -95,6 +95,24 @@ class GarbageCollectorTest {
   }
 
   @Test
+  void aPieceHoldsFewLongKeys() {
+    try (var store = Store.open(directory, StoreConfig.simulated())) {
+      var feed = new Feed(store);
+      for (int i = 0; i < 21; i++) {
+        feed.run(put("k".repeat(500_000), "v"));
+      }
+      feed.run(compaction(store.revision()));
+      long removed = 0;
+      while (store.housekeep()) {
+        long piece = store.meter().removedVersions() - removed;
+        assertTrue(piece <= 3, piece + " keys");
+        removed += piece;
+      }
+      assertEquals(20, removed);
+    }
+  }
+
+  @Test
   void housekeepingGoesOnWhereAPowerLossLeftIt() throws Exception {
     Outcome hash;
     try (var store = Store.open(directory, StoreConfig.simulated())) {
