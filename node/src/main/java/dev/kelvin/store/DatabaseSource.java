@@ -88,7 +88,10 @@ final class DatabaseSource implements Source, AutoCloseable {
       return row == null ? null : RowFormat.nowVersion(row);
     }
     var prefix = RowFormat.historyPrefix(key);
-    try (var iterator = db.newIterator(options)) {
+    // Without the bound, RocksDB would step back over all removed rows before a missing key.
+    try (var bound = new Slice(prefix);
+        var bounded = new ReadOptions(options).setIterateLowerBound(bound);
+        var iterator = db.newIterator(bounded)) {
       return HistoryScan.newest(iterator, prefix, revision);
     }
   }

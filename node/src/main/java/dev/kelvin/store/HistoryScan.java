@@ -74,7 +74,9 @@ final class HistoryScan extends RowIterator implements Source.Scan {
       for (int i = 0; row != null && RowFormat.sameKey(row, found); i++) {
         if (i == FEW) {
           var prefix = RowFormat.historyKeyPrefix(found);
-          version = newest(iterator, prefix, revision);
+          if (RowFormat.historyMod(row) <= revision) {
+            version = newest(iterator, prefix, revision);
+          }
           iterator.seek(RowFormat.history(prefix, Long.MAX_VALUE, Integer.MAX_VALUE));
         } else {
           if (RowFormat.historyMod(row) <= revision) {

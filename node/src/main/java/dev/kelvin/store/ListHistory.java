@@ -1,9 +1,9 @@
 package dev.kelvin.store;
 
 import com.google.protobuf.ByteString;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -25,6 +25,10 @@ final class ListHistory {
   /** Maximum number of changes that one call reads to find the changed keys. */
   private static final int MAX_CHANGES = 100_000;
 
+  /** Maximum total length of the values of these changes, which are read with them. */
+  private static final int MAX_VALUE_BYTES = 64 << 20;
+
+  private static final int MAX_REVISIONS = 256;
   private static final int MAX_COUNTS = 256;
   private static final int MAX_KEY_BYTES = 4096;
 
@@ -32,7 +36,7 @@ final class ListHistory {
   private record Keys(long revision, ByteString from, ByteString end) {}
 
   /** Sorted by last use, the latest first. */
-  private final Deque<ChangedKeys> known = new ArrayDeque<>();
+  private final List<ChangedKeys> known = new ArrayList<>();
 
   private final Map<Keys, Long> counts =
       new LinkedHashMap<>() {
@@ -94,6 +98,7 @@ final class ListHistory {
     private final TreeMap<ByteString, ChangedKeys.Before> keys;
     private long bytes;
     private int changes;
+    private long valueBytes;
 
     Noted(ChangedKeys changed, DatabaseSource now) {
       this.now = now;
@@ -114,8 +119,10 @@ final class ListHistory {
       } else {
         keys.put(key, new ChangedKeys.Before(known.mod(), known.sub(), !change.deletion()));
       }
+      valueBytes += change.kv().getValue().size();
       return !now.retired()
           && ++changes <= MAX_CHANGES
+          && valueBytes <= MAX_VALUE_BYTES
           && keys.size() <= MAX_KEYS
           && bytes <= MAX_BYTES;
     }
@@ -137,14 +144,18 @@ final class ListHistory {
   private synchronized void remember(ChangedKeys changed) {
     known.removeIf(other -> other.since() == changed.since());
     known.addFirst(changed);
+    if (known.size() > MAX_REVISIONS) {
+      known.removeLast();
+    }
     int keys = 0;
     long bytes = 0;
-    for (var each = known.iterator(); each.hasNext(); ) {
+    for (var each = known.listIterator(); each.hasNext(); ) {
       var next = each.next();
-      keys += next.tooMuch() ? 1 : next.keys().size();
+      keys += next.tooMuch() ? 0 : next.keys().size();
       bytes += next.bytes();
       if (keys > MAX_KEYS || bytes > MAX_BYTES) {
-        each.remove();
+        // If it were forgotten, two lists would take turns at reading all their changes again.
+        each.set(ChangedKeys.tooMuch(next.since()));
       }
     }
   }

@@ -1,0 +1,102 @@
+package dev.kelvin.store;
+
+import static dev.kelvin.store.Feed.compaction;
+import static dev.kelvin.store.Feed.delete;
+import static dev.kelvin.store.Feed.put;
+import static dev.kelvin.store.Feed.range;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kelvin.proto.etcdserverpb.RangeRequest;
+import dev.kelvin.sim.SimStoreDirectory;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.PerfContext;
+import org.rocksdb.PerfLevel;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/** How much of the database a read of an old revision touches, as RocksDB counts it. */
+class ReadCostTest {
+  private final Store store = Store.open(new SimStoreDirectory(), StoreConfig.simulated());
+  private final Feed feed = new Feed(store);
+
+  /** RocksDB counts for each thread, in all databases. This one only gives access to the counts. */
+  private RocksDB counting;
+
+  private PerfContext counts;
+
+  @BeforeEach
+  void count(@TempDir Path path) throws RocksDBException {
+    counting = RocksDB.open(path.toString());
+    counting.setPerfLevel(PerfLevel.ENABLE_COUNT);
+    counts = counting.getPerfContext();
+  }
+
+  @AfterEach
+  void close() {
+    counting.close();
+    store.close();
+  }
+
+  private void fill(String prefix, int keys, String value) {
+    for (int i = 0; i < keys; i++) {
+      feed.add(put(prefix + i, value));
+    }
+    feed.apply();
+  }
+
+  /** Returns the number of keys. Afterwards, {@link #counts} has the cost of this read. */
+  private long read(RangeRequest request, long revision) {
+    counts.reset();
+    return feed.read(request.toBuilder().setRevision(revision).build()).getCount();
+  }
+
+  @Test
+  void aMissingKeyCostsNothingForCompactedKeysBeforeIt() {
+    fill("d", 1000, "v");
+    feed.run(delete("d", "e"));
+    feed.run(put("z", "v"));
+    long revision = store.revision();
+    feed.run(compaction(revision));
+    while (store.hasHousekeeping()) {
+      store.housekeep();
+    }
+    for (int i = 0; i < 20; i++) {
+      feed.run(put("e", "v"));
+    }
+    for (var end : new String[] {"", "f"}) {
+      assertEquals(0, read(range("e", end), revision));
+      assertEquals(0, counts.getInternalDeleteSkippedCount(), "up to '" + end + "'");
+    }
+  }
+
+  @Test
+  void aShortListDoesNotReadAllValuesThatWereWrittenSince() {
+    fill("a", 20, "v");
+    long revision = store.revision();
+    fill("b", 150, "v".repeat(1 << 20));
+    assertEquals(20, read(range("a", "b"), revision));
+    assertTrue(
+        counts.getInternalKeySkippedCount() < 150, counts.getInternalKeySkippedCount() + " rows");
+  }
+
+  @Test
+  void twoListsDoNotReadTheChangesAgainForEachPage() {
+    fill("a", 20, "v");
+    long revision = store.revision();
+    // The changed keys of one revision can be remembered, but not those of two.
+    fill("b".repeat(30_000), 100, "v");
+    for (int page = 0; page < 3; page++) {
+      for (int list = 0; list < 2; list++) {
+        assertEquals(20 - list, read(range("a", "b"), revision - list));
+        assertTrue(
+            page == 0 || counts.getInternalKeySkippedCount() < 100,
+            counts.getInternalKeySkippedCount() + " rows");
+      }
+    }
+  }
+}
