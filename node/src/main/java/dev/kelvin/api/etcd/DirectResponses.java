@@ -25,6 +25,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Writes the responses to one connection's direct calls as HTTP/2 frames: headers, message,
@@ -43,6 +44,9 @@ final class DirectResponses {
    * Most bytes that surround a message: three frame headers of nine bytes, headers and trailers.
    */
   private static final int FRAMES = 72;
+
+  /** Time in which a connection must take the reset of a stream. */
+  private static final int RESET_SECONDS = 10;
 
   private static final byte DATA = 0;
   private static final byte HEADERS = 1;
@@ -206,10 +210,16 @@ final class DirectResponses {
     return granted(stream) - handler.encoder().flowController().windowSize(stream);
   }
 
-  /** Resets a stream, for example to end a response that has begun. */
+  /**
+   * Resets a stream, for example to end a response that has begun. The stream keeps its unsent data
+   * until the reset is written. So the connection is closed if its client does not read at all.
+   */
   void reset(Http2Stream stream, Http2Error error) {
     var to = context();
-    handler.resetStream(to, stream.id(), error.code(), to.newPromise());
+    var closing = to.executor().schedule(() -> to.close(), RESET_SECONDS, TimeUnit.SECONDS);
+    handler
+        .resetStream(to, stream.id(), error.code(), to.newPromise())
+        .addListener(_ -> closing.cancel(false));
     flushSoon();
   }
 

@@ -13,9 +13,11 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2Stream;
@@ -116,6 +118,35 @@ class StalledClientTimeoutTest {
     timeout.end();
     letPatiencePass();
     assertFalse(brokenOff);
+  }
+
+  @Test
+  void aConnectionThatTakesAResetStaysOpen() {
+    answer();
+    out.reset(stream, Http2Error.ENHANCE_YOUR_CALM);
+    channel.runPendingTasks();
+    letPatiencePass();
+    assertEquals(Http2Stream.State.CLOSED, stream.state());
+    assertTrue(channel.isOpen());
+  }
+
+  @Test
+  void aConnectionThatDoesNotEvenTakeAResetIsClosed() {
+    var fullSocket =
+        new ChannelOutboundHandlerAdapter() {
+          @Override
+          public void flush(ChannelHandlerContext context) {
+            // Nothing leaves.
+          }
+        };
+    channel.pipeline().addFirst(fullSocket);
+    answer();
+    out.reset(stream, Http2Error.ENHANCE_YOUR_CALM);
+    channel.runPendingTasks();
+    assertEquals(Http2Stream.State.OPEN, stream.state());
+    letPatiencePass();
+    assertFalse(channel.isOpen());
+    assertEquals(Http2Stream.State.CLOSED, stream.state());
   }
 
   /** Starts a call of grpc-java on the stream. */
