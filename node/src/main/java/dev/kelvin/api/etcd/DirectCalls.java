@@ -42,6 +42,7 @@ final class DirectCalls extends Http2FrameListenerDecorator {
   private static final AsciiString POST = AsciiString.cached("POST");
   private static final AsciiString CONTENT_TYPE = AsciiString.cached("content-type");
   private static final AsciiString GRPC = AsciiString.cached("application/grpc");
+  private static final AsciiString GRPC_PROTO = AsciiString.cached("application/grpc+proto");
   private static final AsciiString HAS_LEADER = AsciiString.cached("hasleader");
   private static final AsciiString TRUE = AsciiString.cached("true");
 
@@ -159,9 +160,10 @@ final class DirectCalls extends Http2FrameListenerDecorator {
     var stream = connection.stream(id);
     giveBack(context, stream);
     var method = end ? null : methods.get(headers.path());
+    var type = headers.get(CONTENT_TYPE);
     if (method != null
         && POST.contentEquals(headers.method())
-        && GRPC.equals(headers.get(CONTENT_TYPE))) {
+        && (GRPC.equals(type) || GRPC_PROTO.equals(type))) {
       boolean needsLeader = TRUE.equals(headers.get(HAS_LEADER));
       stream.setProperty(
           calls,

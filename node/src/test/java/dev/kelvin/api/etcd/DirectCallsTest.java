@@ -48,6 +48,15 @@ class DirectCallsTest extends DirectCallsFixture {
   }
 
   @Test
+  void theContentTypeMayNameProtobuf() throws Exception {
+    hold();
+    try (var client = new FrameClient(server.getPort())) {
+      client.call("/" + PUT, put(1).toByteArray(), "content-type", "application/grpc+proto");
+      assertTrue(held.poll(PATIENCE_SECONDS, TimeUnit.SECONDS).takesPieces());
+    }
+  }
+
+  @Test
   void aRequestThatIsTooLongWhenDecompressedIsRefused() {
     var compressed = stub().withCompression("gzip");
     var refusal = assertThrows(StatusRuntimeException.class, () -> compressed.put(put(5_000_000)));

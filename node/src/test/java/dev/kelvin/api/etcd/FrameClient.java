@@ -102,7 +102,7 @@ final class FrameClient implements AutoCloseable {
     }
     headers.add("te", "trailers").add("content-type", "application/grpc");
     for (int i = 0; i < more.length; i += 2) {
-      headers.add(more[i], more[i + 1]);
+      headers.set(more[i], more[i + 1]);
     }
     var block = Unpooled.buffer();
     encoder.encodeHeaders(stream, headers, block);
