@@ -34,7 +34,8 @@ final class CompareCommand {
                   "--first-warm-up",
                   "SECONDS",
                   "15",
-                  "Time of each kind of call before the first round."),
+                  "Time of each kind of call before the first round. Watchers get %d times as long."
+                      .formatted(Standing.FIRST_WARM_UP_FACTOR)),
               Bench.WARM_UP,
               Option.value("--duration", "SECONDS", "6", "Time of each measure."),
               Option.value("--kills", "NUMBER", "20", "Kills of Kelvin's leader."),
