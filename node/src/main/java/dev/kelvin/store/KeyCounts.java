@@ -70,6 +70,15 @@ final class KeyCounts {
   /** Limit for the total length of their keys. */
   private static final long MAX_MEANWHILE_BYTES = 32 << 20;
 
+  /** Length from which the first key of a block counts as long. */
+  private static final int LONG_KEY_BYTES = 1 << 10;
+
+  /**
+   * Limit for the total length of long first keys. Beyond it, blocks grow instead: counts are then
+   * slower, but still exact.
+   */
+  private static final long MAX_LONG_BYTES = 8 << 20;
+
   private record Change(byte[] key, int difference) {}
 
   private static final byte[] FIRST = new byte[0];
@@ -82,6 +91,9 @@ final class KeyCounts {
    * large command.
    */
   private View view;
+
+  /** Total length of the long first keys in {@link #view}. */
+  private long longBytes;
 
   /** Lowest possible key of the next piece to count; null when all keys are counted. */
   private byte[] uncounted = FIRST;
@@ -163,20 +175,31 @@ final class KeyCounts {
     if (view == null) {
       view = new View(revision, new byte[0][], new int[0], 0);
     }
-    int blocks = view.blocks + firsts.size();
-    own(blocks);
+    int blocks = view.blocks;
+    own(blocks + firsts.size());
     for (int i = 0; i < firsts.size(); i++) {
-      view.firsts[view.blocks + i] = firsts.get(i);
-      view.counts[view.blocks + i] = counts.get(i);
+      var first = firsts.get(i);
+      if (longBytes < MAX_LONG_BYTES || first.length < LONG_KEY_BYTES) {
+        longBytes += longBytes(first);
+        view.firsts[blocks] = first;
+        view.counts[blocks++] = counts.get(i);
+      } else {
+        view.counts[blocks - 1] += counts.get(i);
+      }
     }
     view = new View(revision, view.firsts, view.counts, blocks);
     uncounted = next;
     changes.forEach(change -> change(change.key, change.difference));
   }
 
+  private static int longBytes(byte[] first) {
+    return first.length < LONG_KEY_BYTES ? 0 : first.length;
+  }
+
   /** Drops the counts. The keys are counted again when a request needs the counts. */
   synchronized void forget() {
     view = null;
+    longBytes = 0;
     uncounted = FIRST;
     meanwhile = null;
     wanted = false;
@@ -218,8 +241,10 @@ final class KeyCounts {
     int block = view.block(key);
     view.counts[block] += difference;
     if (view.counts[block] == 0 && block > 0) {
+      longBytes -= longBytes(view.firsts[block]);
       int behind = view.blocks - block - 1;
       System.arraycopy(view.firsts, block + 1, view.firsts, block, behind);
+      view.firsts[view.blocks - 1] = null;
       System.arraycopy(view.counts, block + 1, view.counts, block, behind);
       view = new View(view.revision, view.firsts, view.counts, view.blocks - 1);
     }
@@ -247,7 +272,7 @@ final class KeyCounts {
     for (var key : created) {
       View now;
       synchronized (this) {
-        now = view;
+        now = longBytes < MAX_LONG_BYTES ? view : null;
       }
       int block = now == null ? 0 : now.block(key.toByteArray());
       if (now != null && now.counts[block] >= 2 * blockKeys) {
@@ -257,6 +282,7 @@ final class KeyCounts {
   }
 
   private synchronized void split(int block, byte[] first) {
+    longBytes += longBytes(first);
     own(view.blocks + 1);
     int behind = view.blocks - block - 1;
     System.arraycopy(view.firsts, block + 1, view.firsts, block + 2, behind);

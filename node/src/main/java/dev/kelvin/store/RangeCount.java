@@ -11,6 +11,9 @@ final class RangeCount {
   /** Number of blocks in a piece. Other background work, and a stop, wait for one piece at most. */
   private static final int PIECE_BLOCKS = 400;
 
+  /** A piece also ends when the first keys of its blocks are this long together. */
+  private static final int PIECE_BYTES = 256 << 10;
+
   private final DatabaseSource rows;
   private final KeyCounts.View counts;
 
@@ -83,14 +86,16 @@ final class RangeCount {
     var firsts = new ArrayList<byte[]>();
     var sizes = new ArrayList<Integer>();
     byte[] next = first;
+    long bytes = 0;
     try (var keys = rows.onceFrom(first)) {
       boolean more = keys.next();
-      while (next != null && sizes.size() < PIECE_BLOCKS) {
+      while (next != null && sizes.size() < PIECE_BLOCKS && bytes < PIECE_BYTES) {
         int size = 0;
         for (; more && size < counts.blockKeys(); size++) {
           more = keys.next();
         }
         firsts.add(next);
+        bytes += next.length;
         sizes.add(size);
         next = more ? keys.key().toByteArray() : null;
       }

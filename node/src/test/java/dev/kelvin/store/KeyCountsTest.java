@@ -1,12 +1,16 @@
 package dev.kelvin.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -66,6 +70,29 @@ class KeyCountsTest {
     assertFalse(counts.due(), "nobody has asked since");
     assertNull(counts.view());
     assertTrue(counts.due(), "somebody has asked again");
+  }
+
+  @Test
+  void longFirstKeysTakeLimitedMemory() {
+    var counts = new KeyCounts(4);
+    var firsts = new ArrayList<>(List.of(new byte[0]));
+    for (int i = 10; i < 40; i++) {
+      firsts.add(("k" + i + "x".repeat(1 << 20)).getBytes(UTF_8));
+    }
+    firsts.add(new byte[] {'l'});
+    counts.begin(5);
+    counts.counted(firsts, Collections.nCopies(32, 4), null);
+    var view = counts.view();
+    assertEquals(1 + 8 + 1, view.blocks());
+    assertEquals(31 * 4, view.sum(0, view.block(new byte[] {'l'})));
+    counts.changed(keys("k39"), keys(), 6);
+    counts.split(keys("k39"), (_, _) -> fail("there is no room for another first key"));
+
+    var second = ByteString.copyFrom(firsts.get(1));
+    counts.changed(keys(), Collections.nCopies(4, second), 7);
+    counts.split(keys("k39"), (_, _) -> firsts.get(9));
+    view = counts.view();
+    assertEquals(8, view.block(firsts.get(9)), "an empty block has made room");
   }
 
   @Test
