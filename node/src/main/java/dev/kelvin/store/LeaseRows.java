@@ -60,12 +60,14 @@ final class LeaseRows {
           }
           return true;
         });
-    keys.removeIf(
-        key -> {
-          var version = source.at(key, meta.revision());
-          return version == null || version.lease() != id;
-        });
+    keys.removeIf(key -> !has(id, key));
     return List.copyOf(keys);
+  }
+
+  /** Returns whether a key exists and belongs to a lease. */
+  private boolean has(long id, ByteString key) {
+    var version = source.at(key, meta.revision());
+    return version != null && version.lease() == id;
   }
 
   /**
@@ -101,9 +103,17 @@ final class LeaseRows {
 
   /** Like {@link Reader#areLeaseKeysWithin}, for this state. */
   boolean areWithin(long id, KeyRanges ranges) {
-    return meta.indexed()
-        ? areWithin(id, ranges, _ -> false)
-        : keys(id).stream().allMatch(ranges::contains);
+    if (meta.indexed()) {
+      return areWithin(id, ranges, _ -> false);
+    }
+    // The rows do not show the last revision yet. Its events and the history do.
+    Predicate<Change> within =
+        change -> {
+          var key = change.kv().getKey();
+          return change.kv().getLease() != id || ranges.contains(key) || !has(id, key);
+        };
+    return areWithin(id, ranges, key -> !ranges.contains(key) && !has(id, key))
+        && source.changes(meta.revision(), 0, within).through() == meta.revision();
   }
 
   /**

@@ -9,16 +9,24 @@ import static dev.kelvin.store.Feed.revoke;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import com.sun.management.ThreadMXBean;
+import dev.kelvin.auth.AuthState;
+import dev.kelvin.auth.KeyRanges;
+import dev.kelvin.auth.Users;
+import dev.kelvin.proto.authpb.Permission;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kelvin.proto.etcdserverpb.HashKVRequest;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.sim.SimStoreDirectory;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -117,14 +125,56 @@ class LargeCommandTest {
     fill(7);
     feed.run(put("moved", "", 0));
     var keys = new ArrayList<List<ByteString>>();
-    whenChanged((_, _) -> keys.add(store.leaseKeys(7).keys()));
+    var within = new ArrayList<Boolean>();
+    whenChanged(
+        (_, _) -> {
+          keys.add(store.leaseKeys(7).keys());
+          within.add(store.areLeaseKeysWithin(7, readable("k", "l")));
+          within.add(store.areLeaseKeysWithin(7, readable("m", "n")));
+        });
     feed.run(
         TxnRequest.newBuilder()
             .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(delete("k", "l")))
             .addSuccess(RequestOp.newBuilder().setRequestPut(put("moved", "", 7)))
             .build());
     assertEquals(List.of(List.of(bytes("moved"))), keys);
+    assertEquals(List.of(false, true), within);
     assertEquals(List.of(bytes("moved")), store.leaseKeys(7).keys());
+  }
+
+  @Test
+  void theRightToALeaseIsCheckedWithoutLoadingItsKeys() {
+    feed.run(grant(7, 100));
+    for (int i = 0; i < 100; i++) {
+      feed.run(put("a" + i + "x".repeat(100_000), "", 7));
+    }
+    fill(0);
+    attachOneKey();
+    var ranges = readable("a", "b");
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    var allocated = new AtomicLong(Long.MAX_VALUE);
+    whenChanged(
+        (_, _) -> {
+          long before = threads.getCurrentThreadAllocatedBytes();
+          assertTrue(store.areLeaseKeysWithin(7, ranges));
+          allocated.set(threads.getCurrentThreadAllocatedBytes() - before);
+        });
+    feed.run(delete("k", "l"));
+    assertTrue(allocated.get() < 5_000_000, allocated + " bytes");
+  }
+
+  private static KeyRanges readable(String from, String end) {
+    var auth =
+        Users.after(
+            AuthState.NONE,
+            Users.addRole("r"),
+            Users.permit("r", Permission.Type.READ, from, end),
+            Users.add("root", ""),
+            Users.grant("root", "root"),
+            Users.add("u", ""),
+            Users.grant("u", "r"),
+            Users.ENABLE);
+    return auth.readable(Users.client(auth, "u"));
   }
 
   @ParameterizedTest
