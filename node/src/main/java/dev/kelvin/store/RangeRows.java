@@ -57,7 +57,8 @@ final class RangeRows implements AutoCloseable {
   private long returned;
 
   /**
-   * Number of scanned keys. {@link #walkedToCount} is the number of those that were only counted.
+   * Number of scanned keys, plus the KiB of sorted rows. {@link #walkedToCount} is the number of
+   * keys that were only counted.
    */
   private long walked;
 
@@ -73,7 +74,7 @@ final class RangeRows implements AutoCloseable {
   /** Last key before the scan paused or returned a row; null at the beginning of a scan. */
   private ByteString reached;
 
-  /** Number of keys that were scanned since the last pause, plus the KiB of their values. */
+  /** Number of keys that were scanned since the last pause, plus the KiB of sorted rows. */
   private long stretch;
 
   private boolean paused;
@@ -283,6 +284,10 @@ final class RangeRows implements AutoCloseable {
       }
       met++;
       var row = new Row(scan.key(), sortable(version));
+      // To read a KiB takes about as long as to scan a key.
+      long kib = row.bytes() >> 10;
+      stretch += kib;
+      walked += first ? kib : 0;
       if (last != null && order.compare(row, last) <= 0
           || bound != null && order.compare(row, bound) >= 0) {
         continue;
@@ -308,13 +313,7 @@ final class RangeRows implements AutoCloseable {
   }
 
   private Version sortable(Version version) {
-    if (request.getSortTarget() != SortTarget.VALUE) {
-      return version;
-    }
-    var whole = source.withValue(version);
-    // To read a KiB of a value takes about as long as to scan a key.
-    stretch += whole.value().size() >> 10;
-    return whole;
+    return request.getSortTarget() == SortTarget.VALUE ? source.withValue(version) : version;
   }
 
   private boolean passes(Version version) {

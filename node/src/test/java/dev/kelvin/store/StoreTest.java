@@ -7,6 +7,8 @@ import static dev.kelvin.store.Feed.put;
 import static dev.kelvin.store.Feed.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,6 +16,8 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.Compare;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kelvin.proto.etcdserverpb.HashKVRequest;
+import dev.kelvin.proto.etcdserverpb.RangeRequest.SortOrder;
+import dev.kelvin.proto.etcdserverpb.RangeRequest.SortTarget;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.etcdserverpb.TxnResponse;
@@ -75,6 +79,16 @@ class StoreTest {
     assertEquals(2, response.getKvsCount());
     assertEquals(5, response.getCount());
     assertTrue(response.getMore());
+  }
+
+  @Test
+  void aRangeThatSortsLargeValuesIsNotShort() {
+    for (int i = 0; i < 40; i++) {
+      feed.run(put("k" + i, "v".repeat(1 << 20)));
+    }
+    var first = range("k", "l").toBuilder().setLimit(1).setSortOrder(SortOrder.ASCEND);
+    assertNotNull(store.range(first.setSortTarget(SortTarget.MOD).build(), 1L << 20));
+    assertNull(store.range(first.setSortTarget(SortTarget.VALUE).build(), 1L << 20));
   }
 
   @Test
