@@ -83,11 +83,12 @@ class RequestBodies {
     private final int maxBytes;
     private final Consumer<ByteString> whole;
     private final Consumer<Problem> refused;
-    private final ByteString.Output bytes = ByteString.newOutput();
     private final Vertx vertx = Vertx.currentContext().owner();
     private final long timer = vertx.setTimer(MAX_MILLIS, _ -> late());
     private int size;
-    private boolean over;
+
+    /** Null once the body is complete or refused. Its request keeps this object until it ends. */
+    private ByteString.Output bytes = ByteString.newOutput();
 
     Body(
         HttpServerRequest request,
@@ -101,7 +102,7 @@ class RequestBodies {
     }
 
     private void arrived(Buffer part) {
-      if (over) {
+      if (bytes == null) {
         return;
       }
       int length = part.length();
@@ -118,8 +119,9 @@ class RequestBodies {
     }
 
     private void complete() {
+      var all = bytes;
       if (end()) {
-        whole.accept(bytes.toByteString());
+        whole.accept(all.toByteString());
       }
     }
 
@@ -135,9 +137,9 @@ class RequestBodies {
     }
 
     private boolean end() {
-      boolean first = !over;
+      boolean first = bytes != null;
       if (first) {
-        over = true;
+        bytes = null;
         held.giveBack(size);
         vertx.cancelTimer(timer);
       }
