@@ -119,9 +119,14 @@ public final class ElectionObserver {
       return;
     }
     watches = opened.get();
-    watches.create(
+    var watch =
         new WatchRequest(
-            0, key, end, from, false, false, false, false, WatchRequest.UNASKED_PART_BYTES));
+            0, key, end, from, false, false, false, false, WatchRequest.UNASKED_PART_BYTES);
+    if (!watches.fits(watch)) {
+      end(ApiError.TOO_MANY_REQUESTS);
+      return;
+    }
+    watches.create(watch);
     // What the client has not read yet counts for this watch, too.
     watches.taken();
   }

@@ -51,9 +51,11 @@ final class AnswerRoom {
    * is released.
    *
    * @param ofStream returns the bytes that the stream holds now
+   * @param oversized whether the next response is much larger than {@link #answer}. A few of these
+   *     could take all memory, so they get none of the last quarter.
    */
-  boolean fits(LongSupplier ofStream) {
-    if (mayHold(ofStream)) {
+  boolean fits(LongSupplier ofStream, boolean oversized) {
+    if (mayHold(ofStream, oversized)) {
       return true;
     }
     long own = ofStream.getAsLong();
@@ -62,11 +64,11 @@ final class AnswerRoom {
     }
     wanted = true;
     // Check again: memory that was released in the meantime did not cause a call of wake.
-    return mayHold(ofStream);
+    return mayHold(ofStream, oversized);
   }
 
-  private boolean mayHold(LongSupplier ofStream) {
-    return ofStream.getAsLong() < share();
+  private boolean mayHold(LongSupplier ofStream, boolean oversized) {
+    return ofStream.getAsLong() < share() && !(oversized && held.get() > most - most / 4);
   }
 
   /**

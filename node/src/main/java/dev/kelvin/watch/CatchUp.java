@@ -48,8 +48,11 @@ final class CatchUp {
     var from = first.watcher();
     revision = from.next;
     var read = reader.changes(from.next, from.sub, this::visit);
-    synchronized (watches.lock) {
-      deliveries.forEach(delivery -> leave(delivery, read));
+    for (var delivery : deliveries) {
+      // Event loops wait for the lock, so it is not held for the whole group.
+      synchronized (watches.lock) {
+        leave(delivery, read);
+      }
     }
   }
 

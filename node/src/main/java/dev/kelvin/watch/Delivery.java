@@ -140,7 +140,7 @@ final class Delivery {
     }
     long revision = Math.max(upTo, answer.getLast().revision());
     synchronized (watches.lock) {
-      if (watcher.closed || !watcher.stream.offer(watcher, revision, events, more)) {
+      if (watcher.closed || !watcher.stream.offer(watcher, revision, events, toldBytes, more)) {
         refused = true;
         return false;
       }

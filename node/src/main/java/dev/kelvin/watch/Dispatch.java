@@ -10,8 +10,7 @@ import java.util.Set;
 
 /**
  * Passes one applied batch to the synced watches. Watches with the same range share one list of
- * events, and the size of all lists together is limited. A watch whose events do not fit begins to
- * lag, and reads them from the store.
+ * events, and the size of all lists together is limited.
  */
 final class Dispatch {
   /** The watches with one range, and the events of the batch in this range. */
@@ -23,9 +22,6 @@ final class Dispatch {
 
     private final List<PendingEvent> events = new ArrayList<>();
 
-    /** First event that did not fit into the list; null if there is none. */
-    private PendingEvent rest;
-
     RangeEvents(Set<Watcher> watchers) {
       this.watchers = List.copyOf(watchers);
       previous = watchers.stream().anyMatch(watcher -> watcher.request.previous());
@@ -35,31 +31,35 @@ final class Dispatch {
   private final Watches watches;
   private final Map<KeyRange, RangeEvents> ranges = new LinkedHashMap<>();
 
-  /** Memory that the lists take. */
-  private long listBytes;
+  /** Bytes that the lists take, plus one for each watch that did not want a change in its range. */
+  private long cost;
 
   Dispatch(Watches watches) {
     this.watches = watches;
   }
 
-  /** Finds the watches of a change. Called with the lock held. */
-  void match(Change change, IntervalIndex<Watcher> synced) {
-    var event = new PendingEvent(change);
-    synced.visit(
-        change.kv().getKey(),
-        (range, watchers) -> {
-          if (watchers.stream().anyMatch(watcher -> watcher.wants(change))) {
-            add(event, ranges.computeIfAbsent(range, _ -> new RangeEvents(watchers)));
-          }
-        });
+  /**
+   * Finds the watches of changes. Called with the lock held.
+   *
+   * @return false if this takes too much memory or time; nothing can be delivered then
+   */
+  boolean match(List<Change> changes, IntervalIndex<Watcher> synced) {
+    for (var change : changes) {
+      if (cost > watches.limits().gathered()) {
+        return false;
+      }
+      var event = new PendingEvent(change);
+      synced.visit(change.kv().getKey(), (range, watchers) -> match(event, range, watchers));
+    }
+    return true;
   }
 
-  private void add(PendingEvent event, RangeEvents range) {
-    if (listBytes < watches.limits().gathered()) {
-      range.events.add(event);
-      listBytes += PendingEvent.REFERENCE_BYTES;
-    } else if (range.rest == null) {
-      range.rest = event;
+  private void match(PendingEvent event, KeyRange range, Set<Watcher> watchers) {
+    if (watchers.stream().anyMatch(watcher -> watcher.wants(event.change()))) {
+      ranges.computeIfAbsent(range, _ -> new RangeEvents(watchers)).events.add(event);
+      cost += PendingEvent.REFERENCE_BYTES;
+    } else {
+      cost += watchers.size();
     }
   }
 
@@ -106,10 +106,7 @@ final class Dispatch {
         return;
       }
     }
-    if (range.rest != null) {
-      delivery.finishBefore(range.rest.revision());
-      lag(delivery, range.rest.revision(), range.rest.change().sub());
-    } else if (!delivery.finish(revision)) {
+    if (!delivery.finish(revision)) {
       lag(delivery, revision, 0);
     }
   }

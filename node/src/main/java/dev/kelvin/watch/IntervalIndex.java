@@ -54,8 +54,13 @@ final class IntervalIndex<W> {
   }
 
   int size() {
-
     return size;
+  }
+
+  void clear() {
+    single.clear();
+    root = null;
+    size = 0;
   }
 
   void add(KeyRange range, W watcher) {

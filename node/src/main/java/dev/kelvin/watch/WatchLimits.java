@@ -1,7 +1,7 @@
 package dev.kelvin.watch;
 
 /**
- * Limits for the memory that watches take, in bytes of events.
+ * Limits for the memory that watches take, in bytes.
  *
  * @param queued changes that wait for the thread {@code kelvin-watch}; beyond this, all watches lag
  * @param answer size after which a response takes no further revision, and size of the parts in
@@ -11,8 +11,12 @@ package dev.kelvin.watch;
  *     lists in which watches collect them
  * @param held responses that clients have not read yet, for all streams together; beyond this,
  *     watches lag
+ * @param keys keys of all watches; beyond this, clients can create no more
  */
-public record WatchLimits(long queued, long answer, long walk, long gathered, long held) {
+public record WatchLimits(
+    long queued, long answer, long walk, long gathered, long held, long keys) {
+  private static final long EIGHTH_OF_HEAP = Runtime.getRuntime().maxMemory() / 8;
+
   public static final WatchLimits STANDARD =
-      new WatchLimits(16 << 20, 256 << 10, 1 << 20, 16 << 20, Runtime.getRuntime().maxMemory() / 8);
+      new WatchLimits(16 << 20, 256 << 10, 1 << 20, 16 << 20, EIGHTH_OF_HEAP, EIGHTH_OF_HEAP);
 }

@@ -29,4 +29,12 @@ public record WatchRequest(
    * receive the whole.
    */
   public static final long UNASKED_PART_BYTES = (4 << 20) - 1024;
+
+  /** A watch with short keys counts as this much, so that their number has a limit, too. */
+  private static final int MIN_KEY_BYTES = 128;
+
+  /** What the watch takes of {@link WatchLimits#keys}. */
+  int keyBytes() {
+    return Math.max(MIN_KEY_BYTES, key.size() + rangeEnd.size());
+  }
 }

@@ -44,6 +44,12 @@ public final class WatchStream implements AutoCloseable {
   private boolean blocked;
 
   /**
+   * Whether the last response that was offered is {@link Watches#oversized} and was not taken.
+   * Guarded by the lock of {@link Watches}.
+   */
+  private boolean oversized;
+
+  /**
    * The watch that got a part of a revision and still has to get the rest. Clients join the parts
    * and lose any response that comes between them, as etcd's clientv3 does.
    */
@@ -65,6 +71,14 @@ public final class WatchStream implements AutoCloseable {
     this.watches = watches;
     this.sink = sink;
     this.number = number;
+  }
+
+  /**
+   * Returns whether the node has memory for one more watch. Callers whose watches have no other
+   * limit must ask before they {@link #create} one.
+   */
+  public boolean fits(WatchRequest request) {
+    return watches.fits(request);
   }
 
   /** Creates a watch, or refuses the request and gives the reason. */
@@ -198,7 +212,7 @@ public final class WatchStream implements AutoCloseable {
   boolean takes(Watcher watcher) {
     return !blocked
         && (amid == null || amid == watcher)
-        && (sink.held() < 0 || watches.room.fits(() -> held));
+        && (sink.held() < 0 || watches.room.fits(() -> held, oversized));
   }
 
   /**
@@ -212,9 +226,11 @@ public final class WatchStream implements AutoCloseable {
   /**
    * Sends events to a watch if there is room. Called with the lock held.
    *
+   * @param bytes size of the events
    * @param more whether more events of this revision follow
    */
-  boolean offer(Watcher watcher, long revision, List<Event> events, boolean more) {
+  boolean offer(Watcher watcher, long revision, List<Event> events, long bytes, boolean more) {
+    oversized = watches.oversized(bytes);
     if (!takes(watcher)) {
       return false;
     }
@@ -222,6 +238,7 @@ public final class WatchStream implements AutoCloseable {
     if (blocked) {
       return false;
     }
+    oversized = false;
     taken();
     watcher.told = true;
     if (more) {

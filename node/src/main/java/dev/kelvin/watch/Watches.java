@@ -56,6 +56,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
 
   private long openedStreams;
   private volatile int count;
+  private volatile long keyBytes;
   private volatile boolean closed;
 
   /**
@@ -100,13 +101,12 @@ public final class Watches implements ChangeListener, AutoCloseable {
     if (batch == null) {
       return false;
     }
-    if (batch.changes() == null) {
-      unsyncAll(batch.revision());
-      return true;
-    }
     var dispatch = new Dispatch(this);
     synchronized (lock) {
-      batch.changes().forEach(change -> dispatch.match(change, synced));
+      if (batch.changes() == null || !dispatch.match(batch.changes(), synced)) {
+        unsyncAll(batch.revision());
+        return true;
+      }
       // From now on, a watch that starts at an earlier revision reads from the store.
       position = Math.max(position, batch.revision());
     }
@@ -143,22 +143,25 @@ public final class Watches implements ChangeListener, AutoCloseable {
   }
 
   /**
-   * Makes all watches lag. Called when changes are unknown, so that each watch must read them from
-   * the store.
+   * Makes all watches lag, so that each of them reads the changes up to a revision from the store.
+   * Called with the lock held.
    */
   private void unsyncAll(long revision) {
-    synchronized (lock) {
-      for (var stream : streams) {
-        for (var watcher : stream.watchers()) {
-          if (watcher.synced) {
-            watcher.goOn(position + 1, 0);
-            unsync(watcher);
-          }
+    LOG.debugf("all watches lag at revision %d", position + 1);
+    synced.clear();
+    for (var stream : streams) {
+      for (var watcher : stream.watchers()) {
+        if (watcher.synced) {
+          watcher.goOn(position + 1, 0);
+          watcher.synced = false;
+          lagging.add(watcher);
         }
       }
-      position = Math.max(position, revision);
-      delivered(revision);
     }
+    checkCount();
+    catchUpDue.release();
+    position = Math.max(position, revision);
+    delivered(revision);
   }
 
   /** Advances some of the lagging watches. Returns false if none of them can take events. */
@@ -206,6 +209,11 @@ public final class Watches implements ChangeListener, AutoCloseable {
     return room.answer(limits.answer());
   }
 
+  /** Returns whether a response is much larger than it would be if it could be cut anywhere. */
+  boolean oversized(long bytes) {
+    return bytes > 2 * answerBytes();
+  }
+
   WatchLimits limits() {
     return limits;
   }
@@ -226,6 +234,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
 
   void add(Watcher watcher) {
     count++;
+    keyBytes += watcher.request.keyBytes();
     place(watcher);
     if (!watcher.synced) {
       catchUpDue.release();
@@ -254,6 +263,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
 
   void remove(Watcher watcher) {
     count--;
+    keyBytes -= watcher.request.keyBytes();
     watcher.closed = true;
     if (watcher.synced) {
       synced.remove(watcher.range, watcher);
@@ -278,6 +288,10 @@ public final class Watches implements ChangeListener, AutoCloseable {
   }
 
   // Called by any thread.
+
+  boolean fits(WatchRequest request) {
+    return keyBytes + request.keyBytes() <= limits.keys();
+  }
 
   /** Opens a stream of watches for one client. Returns an empty result if the store is closed. */
   public Optional<WatchStream> open(WatchSink sink) {

@@ -1,5 +1,6 @@
 package dev.kelvin.process;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -101,6 +102,32 @@ class WatchIT {
       assertEquals(next, event.getKv().getModRevision());
       next++;
     }
+  }
+
+  @Test
+  void watchesBeyondTheMemoryForTheirKeysAreRefused() throws Exception {
+    try (var cluster = LocalCluster.alone(dir)) {
+      var node = cluster.nodes.getFirst();
+      var prefix = "k".repeat(200_000);
+      try (var client = new WatchClient(node.clientAddress(), true, false)) {
+        int watches = 0;
+        WatchResponse answer;
+        do {
+          answer = create(client, prefix + watches++);
+        } while (!answer.getCanceled());
+        assertTrue(answer.getCancelReason().endsWith("etcdserver: too many requests"));
+        assertTrue(watches > 20, watches + " watches");
+      }
+      try (var client = new WatchClient(node.clientAddress(), true, false)) {
+        node.await(
+            "room for a watch", LIMIT, () -> !create(client, prefix + "again").getCanceled());
+      }
+    }
+  }
+
+  private static WatchResponse create(WatchClient client, String prefix) {
+    client.watch(prefix, 0);
+    return assertDoesNotThrow(() -> client.answers.poll(10, TimeUnit.SECONDS));
   }
 
   @Test

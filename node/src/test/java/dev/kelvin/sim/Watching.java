@@ -28,7 +28,7 @@ final class Watching {
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
   /** So small that many a revision is larger. */
-  static final WatchLimits LIMITS = new WatchLimits(16 << 10, 100, 100, 400, 1 << 20);
+  static final WatchLimits LIMITS = new WatchLimits(16 << 10, 100, 100, 400, 1 << 20, 1 << 30);
 
   private static final long PART_BYTES = 20;
 

@@ -28,12 +28,13 @@ import org.junit.jupiter.api.Test;
 class LargeRevisionTest {
   private static final int VALUE_BYTES = 1000;
   private static final WatchLimits LIMITS =
-      new WatchLimits(1 << 20, 10_000, 10_000, 100_000, 500_000);
+      new WatchLimits(1 << 20, 10_000, 10_000, 100_000, 500_000, 1 << 30);
   private static final long PART_BYTES = 40_000;
 
   /** The lists of all watches together hold 3000 events. */
   private static final WatchLimits SHORT_LISTS =
-      new WatchLimits(1 << 20, 256 << 10, 1 << 20, 3000L * PendingEvent.REFERENCE_BYTES, 1L << 30);
+      new WatchLimits(
+          1 << 20, 256 << 10, 1 << 20, 3000L * PendingEvent.REFERENCE_BYTES, 1L << 30, 1 << 30);
 
   /** The first key, or the end of a range that has none. */
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
@@ -264,6 +265,26 @@ class LargeRevisionTest {
   }
 
   @Test
+  void aFewLargeResponsesThatNobodyReadsDoNotHoldUpSmallOnes() {
+    long revision = deleteAtOnce(35);
+    var stuck = IntStream.range(0, 20).mapToObj(_ -> new Client(watches)).toList();
+    stuck.forEach(client -> client.watch(revision));
+    catchUp();
+    assertTrue(watches.starved());
+    var reading = new Client(watches);
+    reading.watch(0);
+    feed.add(Feed.put("small", "v"));
+    feed.apply();
+    catchUp();
+    assertEquals(List.of("small"), keys(reading.events));
+    for (int i = 0; i < 10; i++) {
+      stuck.forEach(Client::read);
+      catchUp();
+    }
+    stuck.forEach(client -> assertEquals(36, client.events.size()));
+  }
+
+  @Test
   void aClientThatHoldsItsOwnShareDoesNotWaitForOthers() {
     long revision = deleteAtOnce(100);
     var client = new Client(watches);
@@ -329,7 +350,7 @@ class LargeRevisionTest {
   }
 
   @Test
-  void aWatchWhoseEventsDoNotFitReadsTheRestFromTheStore() {
+  void watchesWhoseEventsDoNotFitReadThemFromTheStore() {
     try (var others = new Watches(store, SHORT_LISTS)) {
       var herd = IntStream.range(0, 200).mapToObj(_ -> new Client(others)).toList();
       for (int i = 0; i < herd.size(); i++) {
@@ -339,6 +360,7 @@ class LargeRevisionTest {
       others.changed(changes(), revision);
       assertTrue(others.dispatch());
       assertEquals(200, others.lagging());
+      herd.forEach(client -> assertEquals(List.of(), client.events));
       for (int i = 0; i < 1000 && others.lagging() > 0; i++) {
         herd.forEach(Client::read);
         others.catchUp();

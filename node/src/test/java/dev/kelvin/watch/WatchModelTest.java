@@ -173,7 +173,7 @@ class WatchModelTest {
   private final Store source = open();
   private final Store store = open();
   private final Watches watches =
-      new Watches(store, new WatchLimits(16 << 20, 64, 64, 256, 1 << 20));
+      new Watches(store, new WatchLimits(16 << 20, 64, 64, 256, 1 << 20, 1 << 30));
   private final List<Told> ended = new ArrayList<>();
   private final List<Change> history = new ArrayList<>();
 
@@ -370,8 +370,10 @@ class WatchModelTest {
     boolean in =
         to.range.single()
             ? key.equals(to.range.from())
-            : KeyRange.ORDER.compare(to.range.from(), key) <= 0
-                && (to.range.end() == null || KeyRange.ORDER.compare(key, to.range.end()) < 0);
+            : ByteString.unsignedLexicographicalComparator().compare(to.range.from(), key) <= 0
+                && (to.range.end() == null
+                    || ByteString.unsignedLexicographicalComparator().compare(key, to.range.end())
+                        < 0);
     return in && !(change.deletion() ? to.request.noDelete() : to.request.noPut());
   }
 }

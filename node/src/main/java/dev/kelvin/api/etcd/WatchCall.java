@@ -113,18 +113,23 @@ final class WatchCall extends ServerCall.Listener<byte[]>
 
   private void create(WatchCreateRequest request) {
     if (!access.isOn() || request.getStartRevision() < 0) {
-      stream.create(of(request));
-      next();
+      createPermitted(of(request));
       return;
     }
     caller = access.ofStream(caller);
     requests.require(
         range(request.getKey(), request.getRangeEnd()),
         new InnerExchange<>(executor, caller, RangeResponse.class, _ -> {}, this::refuse),
-        () -> {
-          stream.create(of(request));
-          next();
-        });
+        () -> createPermitted(of(request)));
+  }
+
+  private void createPermitted(dev.kelvin.watch.WatchRequest watch) {
+    if (stream.fits(watch)) {
+      stream.create(watch);
+    } else {
+      stream.refuse(Statuses.text(ApiError.TOO_MANY_REQUESTS));
+    }
+    next();
   }
 
   private void refuse(ApiError refusal) {
