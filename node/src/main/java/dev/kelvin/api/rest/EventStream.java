@@ -49,6 +49,7 @@ final class EventStream extends OutboundQueue<EventStream.Item> implements Watch
   }
 
   private final HttpServerResponse response;
+  private final Runnable disconnect;
   private final Executor executor;
   private final Supplier<ApiError> refusal;
   private final long start;
@@ -74,14 +75,20 @@ final class EventStream extends OutboundQueue<EventStream.Item> implements Watch
   private boolean reading;
 
   /**
+   * @param disconnect closes the connection without waiting for unsent data
    * @param executor event loop of the response
    * @param refusal returns null as long as the client may read the keys
    * @param start first revision to report; 0 for new changes only
    */
   EventStream(
-      HttpServerResponse response, Executor executor, Supplier<ApiError> refusal, long start) {
+      HttpServerResponse response,
+      Runnable disconnect,
+      Executor executor,
+      Supplier<ApiError> refusal,
+      long start) {
     super(executor);
     this.response = response;
+    this.disconnect = disconnect;
     this.executor = executor;
     this.refusal = refusal;
     this.start = start;
@@ -125,7 +132,7 @@ final class EventStream extends OutboundQueue<EventStream.Item> implements Watch
     }
     if (response.writeQueueFull()) {
       if (++missedHeartbeats >= PATIENCE) {
-        response.reset();
+        disconnect.run();
       }
       return;
     }
@@ -139,7 +146,7 @@ final class EventStream extends OutboundQueue<EventStream.Item> implements Watch
    */
   void endIfStuck(boolean starved) {
     if (stuck() && !reading && starved) {
-      response.reset();
+      disconnect.run();
     }
     reading = false;
   }

@@ -30,12 +30,24 @@ final class UnreadResponse extends IdleStateHandler {
 
   /** Watches the response to a request. Called on the event loop of the request. */
   static void watch(HttpServerRequest request, Duration patience, Runnable whenLeft) {
-    var server = ((HttpServerConnection) request.connection()).channelHandlerContext();
+    var server = server(request);
     if (server.channel().isActive()) {
       server.pipeline().addBefore(server.name(), null, new UnreadResponse(patience, whenLeft));
     } else {
       whenLeft.run();
     }
+  }
+
+  /**
+   * Closes the connection of a request at once. Vert.x's own methods wait until the client has
+   * received everything, and its {@code reset} never calls the end handler.
+   */
+  static void disconnect(HttpServerRequest request) {
+    server(request).close();
+  }
+
+  private static ChannelHandlerContext server(HttpServerRequest request) {
+    return ((HttpServerConnection) request.connection()).channelHandlerContext();
   }
 
   @Override

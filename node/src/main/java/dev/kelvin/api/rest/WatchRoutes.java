@@ -214,6 +214,7 @@ public class WatchRoutes {
     var events =
         new EventStream(
             context.response(),
+            () -> UnreadResponse.disconnect(context.request()),
             RequestEventLoop.current(),
             () -> access.refusal(range, client),
             watch.start());

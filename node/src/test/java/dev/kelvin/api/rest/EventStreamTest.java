@@ -18,7 +18,7 @@ class EventStreamTest {
   /** What was written. A piece is complete when the client has taken it. */
   private final List<Promise<Void>> pieces = new ArrayList<>();
 
-  private int resets;
+  private int disconnections;
 
   /** The response to a client that reads only when a test says so. */
   private final HttpServerResponse response =
@@ -34,14 +34,13 @@ class EventStreamTest {
                       yield piece.future();
                     }
                     case "writeQueueFull" -> !pieces.isEmpty();
-                    case "reset" -> ++resets > 0;
                     case "ended", "closed" -> false;
                     default -> null;
                   });
 
   /** Returns a stream that has written one event. */
   private EventStream told(String value) {
-    var stream = new EventStream(response, Runnable::run, () -> null, 0);
+    var stream = new EventStream(response, () -> disconnections++, Runnable::run, () -> null, 0);
     stream.begin(new FakeNode().member().orElseThrow().watches().open(stream).orElseThrow());
     var kv =
         KeyValue.newBuilder()
@@ -57,9 +56,9 @@ class EventStreamTest {
     var stream = told("v");
     stream.endIfStuck(true);
     stream.endIfStuck(false);
-    assertEquals(0, resets);
+    assertEquals(0, disconnections);
     stream.endIfStuck(true);
-    assertEquals(1, resets);
+    assertEquals(1, disconnections);
   }
 
   @Test
@@ -69,9 +68,9 @@ class EventStreamTest {
     for (var piece : pieces) {
       piece.complete();
       stream.endIfStuck(true);
-      assertEquals(0, resets);
+      assertEquals(0, disconnections);
     }
     stream.endIfStuck(true);
-    assertEquals(1, resets);
+    assertEquals(1, disconnections);
   }
 }
