@@ -84,8 +84,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private int bytesUnderWay;
   private int readsUnderWay;
 
-  /** The size that the answer of a read is expected to have, in bytes. */
-  private int readBytes;
+  /**
+   * The size that the answer of a read is expected to have, in bytes. It is large until answers
+   * show that they are small.
+   */
+  private int readBytes = MAX_BYTES_UNDER_WAY / 16;
 
   private long taken;
   private boolean drainDue;

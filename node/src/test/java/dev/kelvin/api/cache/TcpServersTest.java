@@ -24,6 +24,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -112,6 +113,20 @@ class TcpServersTest {
       assertArrayEquals(join(status(1, 1), found("2")), socket.getInputStream().readAllBytes());
     }
     await("closed", () -> meter().connections() == 0);
+  }
+
+  @Test
+  void aNewConnectionStartsFewOfManyReadsOfLargeValues() throws Exception {
+    var value = "v".repeat(100_000);
+    try (var socket = connect()) {
+      send(socket, set("k", value, 0));
+      answers(socket, status(1));
+    }
+    try (var socket = connect()) {
+      send(socket, join(Collections.nCopies(1000, get("k"))));
+      answers(socket, found(value));
+      assertTrue(servers.held() < 5_000_000, servers.held() + " bytes");
+    }
   }
 
   @Test
