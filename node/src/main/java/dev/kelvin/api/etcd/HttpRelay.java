@@ -12,6 +12,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -27,6 +28,12 @@ final class HttpRelay {
 
   /** Time in which a client must take the end of an answer when the other side has closed. */
   private static final int LAST_SECONDS = 10;
+
+  /**
+   * Time after which a connection is closed that takes no data. Meanwhile, the other side is not
+   * read, so its end is not noticed. The HTTP port closes idle connections after the same time.
+   */
+  private static final int STALLED_MINUTES = 30;
 
   private final Supplier<InetSocketAddress> http;
   private final PortTls tls;
@@ -103,8 +110,11 @@ final class HttpRelay {
   }
 
   /** One of the two connections. It passes everything on to the other one. */
-  private static final class Side extends ChannelInboundHandlerAdapter {
+  static final class Side extends ChannelInboundHandlerAdapter {
     private final Channel other;
+
+    /** Closes the connection; null while it takes data. */
+    private Future<?> stalled;
 
     Side(Channel other) {
       this.other = other;
@@ -125,11 +135,25 @@ final class HttpRelay {
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-      other.config().setAutoRead(context.channel().isWritable());
+      boolean writable = context.channel().isWritable();
+      other.config().setAutoRead(writable);
+      forgetStall();
+      if (!writable) {
+        stalled =
+            context.executor().schedule(() -> context.close(), STALLED_MINUTES, TimeUnit.MINUTES);
+      }
+    }
+
+    private void forgetStall() {
+      if (stalled != null) {
+        stalled.cancel(false);
+        stalled = null;
+      }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
+      forgetStall();
       var last = other.writeAndFlush(Unpooled.EMPTY_BUFFER);
       last.addListener(ChannelFutureListener.CLOSE);
       if (!last.isDone()) {

@@ -2,6 +2,7 @@ package dev.kelvin.api.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -14,6 +15,8 @@ import dev.kelvin.proto.etcdserverpb.KVGrpc;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.transport.PortTls;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -186,6 +189,26 @@ class HttpRelayTest {
     } catch (SocketTimeoutException full) {
       return;
     }
+  }
+
+  @Test
+  void aClientThatTakesNothingForLongIsDisconnected() {
+    var server = new EmbeddedChannel();
+    var client = new EmbeddedChannel(new HttpRelay.Side(server));
+    client.freezeTime();
+    for (boolean reads : new boolean[] {true, true, false}) {
+      assertTrue(client.isOpen());
+      client.write(Unpooled.wrappedBuffer(longAnswer));
+      client.advanceTimeBy(29, TimeUnit.MINUTES);
+      client.runPendingTasks();
+      if (reads) {
+        client.flush();
+      }
+      client.advanceTimeBy(1, TimeUnit.MINUTES);
+      client.runPendingTasks();
+    }
+    assertFalse(client.isOpen());
+    assertFalse(server.isOpen());
   }
 
   @Test
