@@ -168,6 +168,9 @@ final class LockWaiter {
   }
 
   private void await(ByteString before, long beforeFrom, long ownFrom) {
+    if (!waited) {
+      claims.count(key, 1);
+    }
     waited = true;
     mine = true;
     var opened = claims.open(new WatchSignal(() -> exchange.executor().execute(this::woken)));
@@ -207,6 +210,9 @@ final class LockWaiter {
   }
 
   private void finish() {
+    if (waited && !over) {
+      claims.count(key, -1);
+    }
     over = true;
     closeWatch();
     claims.remove(this);
@@ -241,12 +247,12 @@ final class LockWaiter {
   }
 
   /**
-   * Deletes the caller's key if it belongs to this call. Does nothing when this node stops: the
-   * caller then keeps its place and can go on waiting at another node. A key that cannot be deleted
-   * now is deleted with its lease.
+   * Deletes the caller's key if it belongs to this call, and no other call waits with it here. Does
+   * nothing when this node stops: the caller then keeps its place and can go on waiting at another
+   * node. A key that cannot be deleted now is deleted with its lease.
    */
   private void leave() {
-    if (mine && !claims.stopping()) {
+    if (mine && !claims.stopping() && !claims.waitsWith(key)) {
       var request = LockKeys.leave(key, created);
       requests.txn(
           request,

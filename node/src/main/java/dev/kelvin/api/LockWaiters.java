@@ -1,5 +1,6 @@
 package dev.kelvin.api;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.LeaseGrantRequest;
@@ -9,6 +10,7 @@ import dev.kelvin.runtime.Node;
 import dev.kelvin.store.Outcome;
 import dev.kelvin.watch.WatchSink;
 import dev.kelvin.watch.WatchStream;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,6 +36,9 @@ public final class LockWaiters {
 
   /** Bounded by the number of calls that the connections can have in progress. */
   private final Set<LockWaiter> waiting = ConcurrentHashMap.newKeySet();
+
+  /** The number of callers that wait with each key. Callers with the same lease share a key. */
+  private final Map<ByteString, Integer> keys = new ConcurrentHashMap<>();
 
   private volatile boolean stopping;
 
@@ -117,6 +122,16 @@ public final class LockWaiters {
 
   void remove(LockWaiter claim) {
     waiting.remove(claim);
+  }
+
+  /** Called when a caller begins (1) or ceases (-1) to wait with a key. */
+  void count(ByteString key, int change) {
+    keys.merge(key, change, (before, more) -> before + more == 0 ? null : before + more);
+  }
+
+  /** Whether a caller waits with a key. */
+  boolean waitsWith(ByteString key) {
+    return keys.containsKey(key);
   }
 
   /** Whether this node stops. Callers then keep their places in the queues. */

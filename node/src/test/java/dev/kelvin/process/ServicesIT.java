@@ -492,4 +492,30 @@ class ServicesIT {
       Endpoints endpoints, Status.Code code, String text, RangeRequest.Builder request) {
     assertRefused(code, text, () -> endpoints.kv().rangeStream(request.build()).next());
   }
+
+  /** In etcd, the first call takes the key of both with it. */
+  @Test
+  void aCallThatGivesUpLeavesItsPlaceToAnotherWithTheSameLease() throws Exception {
+    var node = cluster.nodes.getFirst();
+    try (var one = new Endpoints("one node", List.of(node.clientAddress()))) {
+      var holder = held(lock(one, "retry", one.grant(60)));
+      one.await("no caller", () -> watchStreams(node) == 0);
+      long lease = one.grant(60);
+      var first = lock(one, "retry", lease);
+      var again = lock(one, "retry", lease);
+      one.await("two callers", () -> watchStreams(node) == 2);
+      first.cancel(true);
+      one.await("fewer callers", () -> watchStreams(node) < 2);
+      var third = lock(one, "retry", one.grant(60));
+      one.await("a third caller", () -> one.queue("retry").size() == 3);
+      unlock(one, holder);
+      unlock(one, held(again));
+      held(third);
+    }
+  }
+
+  /** Each waiting caller has one. */
+  private static double watchStreams(NodeProcess node) {
+    return Scrape.of(node).sum("etcd_debugging_mvcc_watch_stream_total");
+  }
 }
