@@ -2,6 +2,7 @@ package dev.kelvin.api;
 
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
+import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.store.Outcome;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -45,6 +46,11 @@ public interface Exchange {
    */
   default void whenLeft(Duration patience, Runnable action) {
     action.run();
+  }
+
+  /** Bytes that a response takes until the client has received it. Any thread. */
+  default long bytes(RangeResponse response) {
+    return response.getSerializedSize();
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.kelvin.api;
 
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
+import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
@@ -41,6 +42,11 @@ public interface ForwardingExchange extends Exchange {
   @Override
   default void whenLeft(Duration patience, Runnable action) {
     exchange().whenLeft(patience, action);
+  }
+
+  @Override
+  default long bytes(RangeResponse response) {
+    return exchange().bytes(response);
   }
 
   @Override

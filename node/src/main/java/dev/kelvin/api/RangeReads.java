@@ -57,7 +57,7 @@ final class RangeReads {
   /** Answers, or waits for memory. */
   private void answer(
       RangeRequest request, Function<Reader, Outcome> work, Exchange exchange, Outcome outcome) {
-    long bytes = counted(outcome, exchange.unread());
+    long bytes = counted(outcome, exchange, exchange.unread());
     if (bytes == 0 || unsent.tryTake(bytes)) {
       answer(exchange, outcome, bytes);
     } else {
@@ -79,10 +79,14 @@ final class RangeReads {
    *
    * @param unread as {@link Exchange#unread}
    */
-  private long counted(Outcome outcome, int unread) {
-    long bytes =
-        outcome instanceof Outcome.Done(RangeResponse response) ? response.getSerializedSize() : 0;
-    return bytes + unread <= COUNTED_BYTES ? 0 : Math.min(bytes, unsent.most());
+  private long counted(Outcome outcome, Exchange exchange, int unread) {
+    var response =
+        outcome instanceof Outcome.Done(RangeResponse range)
+            ? range
+            : RangeResponse.getDefaultInstance();
+    return response.getSerializedSize() + unread <= COUNTED_BYTES
+        ? 0
+        : Math.min(exchange.bytes(response), unsent.most());
   }
 
   /** Reads the range again when the budget has enough left. */
@@ -131,7 +135,7 @@ final class RangeReads {
       longReads.begin(request, exchange);
       return;
     }
-    long bytes = held > 0 ? held : counted(outcome, 0);
+    long bytes = held > 0 ? held : counted(outcome, exchange, 0);
     if (bytes == 0) {
       exchange.executor().execute(() -> answer(request, work, exchange, outcome));
       return;

@@ -16,7 +16,25 @@ final class EntryJson {
   /** Created once, because the search for an implementation costs more than most responses. */
   static final JsonBuilderFactory JSON = Json.createBuilderFactory(Map.of());
 
+  /** Most bytes of an entry without its key and value. */
+  private static final int FIELDS_BYTES = 200;
+
   private EntryJson() {}
+
+  /** Returns the most bytes that the JSON of an entry can have. */
+  static long maxBytes(KeyValue kv) {
+    return FIELDS_BYTES + maxBytes(kv.getKey()) + maxBytes(kv.getValue());
+  }
+
+  private static long maxBytes(ByteString bytes) {
+    long base64 = (bytes.size() + 2L) / 3 * 4;
+    long text = 0;
+    for (var each = bytes.iterator(); each.hasNext(); ) {
+      byte next = each.nextByte();
+      text += next >= 0 && next < ' ' ? 6 : next == '"' || next == '\\' ? 2 : 1;
+    }
+    return base64 + text;
+  }
 
   /**
    * @param value whether to include the value

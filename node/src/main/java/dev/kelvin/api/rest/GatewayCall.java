@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.KVGrpc;
+import dev.kelvin.proto.etcdserverpb.WatchResponse;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -193,10 +194,13 @@ final class GatewayCall extends ClientCall.Listener<ByteString> {
   @Override
   public void onMessage(ByteString message) {
     var marshaller = (MethodDescriptor.PrototypeMarshaller<Message>) method.getResponseMarshaller();
+    var type = marshaller.getMessagePrototype();
     translate(
         () -> {
-          var parsed = GatewayJson.parse(message, marshaller.getMessagePrototype(), memory);
-          var text = GatewayJson.write(parsed, stream, memory);
+          var text =
+              type instanceof WatchResponse
+                  ? GatewayJson.writeWatch(message, memory)
+                  : GatewayJson.write(GatewayJson.parse(message, type, memory), stream, memory);
           loop.execute(() -> respond(text));
         });
   }

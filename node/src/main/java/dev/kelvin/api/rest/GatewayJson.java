@@ -14,6 +14,8 @@ import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import com.google.protobuf.util.JsonFormat;
+import dev.kelvin.proto.etcdserverpb.WatchResponse;
+import dev.kelvin.proto.mvccpb.Event;
 import io.grpc.MethodDescriptor;
 import io.vertx.core.buffer.Buffer;
 import java.io.EOFException;
@@ -246,6 +248,45 @@ final class GatewayJson {
     out.write(line ? "}\n" : "");
     out.flush();
     return text.buffer;
+  }
+
+  /**
+   * Like {@link #parse} and {@link #write}, for a response of a watch. It parses one event at a
+   * time, because all events of a large revision would take more memory than the gateway has.
+   */
+  static Buffer writeWatch(ByteString response, GatewayMemory memory) throws IOException {
+    var head = WatchResponse.newBuilder();
+    var in = response.newCodedInput();
+    for (int from = 0; !in.isAtEnd(); from = in.getTotalBytesRead()) {
+      int tag = in.readTag();
+      in.skipField(tag);
+      if (!isEvent(tag)) {
+        head.mergeFrom(response.substring(from, in.getTotalBytesRead()));
+      }
+    }
+    var text = new Text(memory);
+    var out = new OutputStreamWriter(text, StandardCharsets.UTF_8);
+    // Every response has a header, and the events are the last field.
+    var fields = PRINTER.print(head);
+    out.append("{\"result\":").append(fields, 0, fields.length() - 1);
+    boolean any = false;
+    in = response.newCodedInput();
+    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+      if (isEvent(tag)) {
+        out.write(any ? "," : ",\"events\":[");
+        PRINTER.appendTo(Event.parseFrom(in.readByteBuffer()), out);
+        any = true;
+      } else {
+        in.skipField(tag);
+      }
+    }
+    out.write(any ? "]}}\n" : "}}\n");
+    out.flush();
+    return text.buffer;
+  }
+
+  private static boolean isEvent(int tag) {
+    return WireFormat.getTagFieldNumber(tag) == WatchResponse.EVENTS_FIELD_NUMBER;
   }
 
   /** Takes memory as it grows. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.kelvin.api.Limits;
 import dev.kelvin.api.ResponseMemory;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.etcdserverpb.LeaseGrpc;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -128,7 +129,8 @@ public class GatewayRoutes {
           }
         });
     if (GatewayMethods.isEndless(method)) {
-      if (endless.size() >= MAX_ENDLESS) {
+      // A renewal ends when it is answered. If it were refused, its client would lose the lease.
+      if (endless.size() >= MAX_ENDLESS && method != LeaseGrpc.getLeaseKeepAliveMethod()) {
         call.stop(ApiError.TOO_MANY_REQUESTS);
         return;
       }

@@ -4,6 +4,7 @@ import dev.kelvin.api.Access;
 import dev.kelvin.api.Exchange;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
+import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.store.Outcome;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.http.HttpServerRequest;
@@ -75,6 +76,12 @@ final class ResourceExchange {
     @Override
     public boolean gone() {
       return http.response().closed();
+    }
+
+    /** Counts every response as JSON, which is its longest form. */
+    @Override
+    public long bytes(RangeResponse response) {
+      return response.getKvsList().stream().mapToLong(EntryJson::maxBytes).sum();
     }
 
     @Override

@@ -132,6 +132,17 @@ class GatewayJsonTest {
   }
 
   @ParameterizedTest
+  @ValueSource(ints = {0, 1, 3})
+  void aWatchResponseIsWrittenEventByEventWithTheSameResult(int events) throws Exception {
+    var head = WatchResponse.newBuilder().setHeader(HEADER).setWatchId(7).setFragment(true).build();
+    var event = Event.newBuilder().setKv(PAIR).setPrevKv(PAIR).build();
+    var rest = WatchResponse.newBuilder().addAllEvents(Collections.nCopies(events, event)).build();
+    var message = rest.toByteString().concat(head.toByteString());
+    var text = GatewayJson.writeWatch(message, new GatewayMemory(new ResponseMemory(0)));
+    assertResponse(text.toString(), WatchResponse.parseFrom(message), true);
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "{\"key\": \"+/8=\"}",
