@@ -81,10 +81,13 @@ public final class WatchStream implements AutoCloseable {
     return watches.fits(request);
   }
 
-  /** Creates a watch, or refuses the request and gives the reason. */
+  /** Creates a watch, or refuses the request and gives the reason. A closed stream ignores it. */
   public void create(WatchRequest request) {
     var range = KeyRange.of(request.key(), request.rangeEnd());
     synchronized (watches.lock) {
+      if (closed) {
+        return;
+      }
       long now = watches.now();
       if (request.start() < 0) {
         answer(() -> sink.refused(now, ApiError.COMPACTED.text()));

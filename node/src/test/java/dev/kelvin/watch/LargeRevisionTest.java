@@ -284,6 +284,15 @@ class LargeRevisionTest {
     stuck.forEach(client -> assertEquals(36, client.events.size()));
   }
 
+  /** The check of a client's rights can end after the client has gone. */
+  @Test
+  void aClosedStreamGetsNoWatch() {
+    var client = new Client(watches);
+    client.stream.close();
+    client.watch(0);
+    assertEquals(0, watches.watchers());
+  }
+
   @Test
   void aClientThatHoldsItsOwnShareDoesNotWaitForOthers() {
     long revision = deleteAtOnce(100);
