@@ -18,6 +18,12 @@ final class AnswerRoom {
   private final Runnable wake;
   private final AtomicLong held = new AtomicLong();
 
+  /** The part of {@link #held} that is in {@link Watches#oversized} responses. */
+  private final AtomicLong oversized = new AtomicLong();
+
+  /** Whether such a response was refused since there was room for one. */
+  private volatile boolean oversizedWanted;
+
   /** Whether a stream found too little memory since some was released. */
   private volatile boolean wanted;
 
@@ -51,11 +57,9 @@ final class AnswerRoom {
    * is released.
    *
    * @param ofStream returns the bytes that the stream holds now
-   * @param oversized whether the next response is much larger than {@link #answer}. A few of these
-   *     could take all memory, so they get none of the last quarter.
    */
-  boolean fits(LongSupplier ofStream, boolean oversized) {
-    if (mayHold(ofStream, oversized)) {
+  boolean fits(LongSupplier ofStream) {
+    if (mayHold(ofStream)) {
       return true;
     }
     long own = ofStream.getAsLong();
@@ -64,11 +68,36 @@ final class AnswerRoom {
     }
     wanted = true;
     // Check again: memory that was released in the meantime did not cause a call of wake.
-    return mayHold(ofStream, oversized);
+    return mayHold(ofStream);
   }
 
-  private boolean mayHold(LongSupplier ofStream, boolean oversized) {
-    return ofStream.getAsLong() < share() && !(oversized && held.get() > most - most / 4);
+  private boolean mayHold(LongSupplier ofStream) {
+    return ofStream.getAsLong() < share();
+  }
+
+  /** Like {@link #hold}, for the part of these bytes that is in oversized responses. */
+  void holdOversized(long bytes) {
+    oversized.addAndGet(bytes);
+    if (oversizedWanted && mayHoldOversized()) {
+      oversizedWanted = false;
+      wake.run();
+    }
+  }
+
+  /**
+   * Like {@link #fits}, and required in addition for an oversized response. A few of these could
+   * take all memory, so they get only three quarters.
+   */
+  boolean fitsOversized() {
+    if (mayHoldOversized()) {
+      return true;
+    }
+    oversizedWanted = true;
+    return mayHoldOversized();
+  }
+
+  private boolean mayHoldOversized() {
+    return oversized.get() <= most - most / 4;
   }
 
   /**
@@ -86,6 +115,6 @@ final class AnswerRoom {
 
   /** Returns whether a stream waits for memory that others hold. */
   boolean starved() {
-    return starved;
+    return starved || (oversizedWanted && !mayHoldOversized());
   }
 }

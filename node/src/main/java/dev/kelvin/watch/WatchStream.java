@@ -61,6 +61,9 @@ public final class WatchStream implements AutoCloseable {
    */
   private volatile long held;
 
+  /** At most so many of them are in oversized responses. Guarded by {@link #counting}. */
+  private long heldOversized;
+
   private final Object counting = new Object();
   private volatile boolean closed;
 
@@ -164,6 +167,11 @@ public final class WatchStream implements AutoCloseable {
   private void end(Watcher watcher, Runnable last) {
     watchers.remove(watcher.id);
     watches.remove(watcher);
+    if (oversized) {
+      // The response may have been for this watch.
+      oversized = false;
+      watches.roomAgain();
+    }
     if (amid == watcher) {
       last.run();
       whole();
@@ -203,11 +211,23 @@ public final class WatchStream implements AutoCloseable {
    * Counts the responses in the sink again. The sink must call this when the client has taken some.
    */
   public void taken() {
+    count(0);
+  }
+
+  /**
+   * @param oversizedBytes size of an oversized response that the sink has just got; 0 for none
+   */
+  private void count(long oversizedBytes) {
     synchronized (counting) {
       long before = held;
       // Set this before hold() wakes other streams: they must see that there is room.
       held = closed ? 0 : Math.max(0, sink.held());
       watches.room.hold(held - before);
+      long change = Math.min(oversizedBytes, held - heldOversized);
+      if (change != 0) {
+        heldOversized += change;
+        watches.room.holdOversized(change);
+      }
     }
   }
 
@@ -215,7 +235,8 @@ public final class WatchStream implements AutoCloseable {
   boolean takes(Watcher watcher) {
     return !blocked
         && (amid == null || amid == watcher)
-        && (sink.held() < 0 || watches.room.fits(() -> held, oversized));
+        && (sink.held() < 0
+            || (watches.room.fits(() -> held) && (!oversized || watches.room.fitsOversized())));
   }
 
   /**
@@ -241,8 +262,8 @@ public final class WatchStream implements AutoCloseable {
     if (blocked) {
       return false;
     }
+    count(oversized ? bytes : 0);
     oversized = false;
-    taken();
     watcher.told = true;
     if (more) {
       amid = watcher;

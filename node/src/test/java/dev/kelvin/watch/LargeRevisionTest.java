@@ -277,11 +277,43 @@ class LargeRevisionTest {
     feed.apply();
     catchUp();
     assertEquals(List.of("small"), keys(reading.events));
+    reading.read();
+    assertTrue(watches.starved(), "the large responses still wait");
     for (int i = 0; i < 10; i++) {
       stuck.forEach(Client::read);
       catchUp();
     }
     stuck.forEach(client -> assertEquals(36, client.events.size()));
+  }
+
+  @Test
+  void aStreamGoesOnWhenItsWatchOfALargeResponseIsCanceled() {
+    long revision = deleteAtOnce(35);
+    var stuck = IntStream.range(0, 20).mapToObj(_ -> new Client(watches)).toList();
+    stuck.forEach(client -> client.watch(revision));
+    catchUp();
+    var last = stuck.getLast();
+    last.stream.cancel(0);
+    last.watch(0);
+    feed.add(Feed.put("small", "v"));
+    feed.apply();
+    catchUp();
+    assertEquals(List.of("small"), keys(last.events));
+  }
+
+  @Test
+  void manySmallResponsesDoNotHoldUpALargeOne() {
+    var slow = IntStream.range(0, 400).mapToObj(_ -> new Client(watches)).toList();
+    slow.forEach(client -> client.watch(0));
+    feed.add(Feed.put("small", "v".repeat(VALUE_BYTES)));
+    feed.apply();
+    catchUp();
+    var reading = new Client(watches);
+    reading.watch(0);
+    feed.add(Feed.put("large", "v".repeat(30 * VALUE_BYTES)));
+    feed.apply();
+    catchUp();
+    assertEquals(List.of("large"), keys(reading.events));
   }
 
   /** The check of a client's rights can end after the client has gone. */
