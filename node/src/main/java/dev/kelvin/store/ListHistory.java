@@ -151,9 +151,11 @@ final class ListHistory {
     long bytes = 0;
     for (var each = known.listIterator(); each.hasNext(); ) {
       var next = each.next();
-      keys += next.tooMuch() ? 0 : next.keys().size();
-      bytes += next.bytes();
-      if (keys > MAX_KEYS || bytes > MAX_BYTES) {
+      int more = next.tooMuch() ? 0 : next.keys().size();
+      if (keys + more <= MAX_KEYS && bytes + next.bytes() <= MAX_BYTES) {
+        keys += more;
+        bytes += next.bytes();
+      } else {
         // If it were forgotten, two lists would take turns at reading all their changes again.
         each.set(ChangedKeys.tooMuch(next.since()));
       }
