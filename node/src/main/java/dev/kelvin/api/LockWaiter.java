@@ -169,7 +169,7 @@ final class LockWaiter {
 
   private void await(ByteString before, long beforeFrom, long ownFrom) {
     if (!waited) {
-      claims.count(key, 1);
+      claims.count(ownKey(), 1);
     }
     waited = true;
     mine = true;
@@ -181,6 +181,10 @@ final class LockWaiter {
     watching = opened.get();
     watching.create(deletions(before, beforeFrom));
     watching.create(deletions(key, ownFrom));
+  }
+
+  private LockWaiters.Key ownKey() {
+    return new LockWaiters.Key(key, created);
   }
 
   private static WatchRequest deletions(ByteString key, long from) {
@@ -211,7 +215,7 @@ final class LockWaiter {
 
   private void finish() {
     if (waited && !over) {
-      claims.count(key, -1);
+      claims.count(ownKey(), -1);
     }
     over = true;
     closeWatch();
@@ -252,7 +256,7 @@ final class LockWaiter {
    * node. A key that cannot be deleted now is deleted with its lease.
    */
   private void leave() {
-    if (mine && !claims.stopping() && !claims.waitsWith(key)) {
+    if (mine && !claims.stopping() && !claims.waitsWith(ownKey())) {
       var request = LockKeys.leave(key, created);
       requests.txn(
           request,

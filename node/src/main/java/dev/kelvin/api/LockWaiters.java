@@ -37,8 +37,11 @@ public final class LockWaiters {
   /** Bounded by the number of calls that the connections can have in progress. */
   private final Set<LockWaiter> waiting = ConcurrentHashMap.newKeySet();
 
+  /** A key in a queue. One that was deleted and created again is another. */
+  record Key(ByteString name, long created) {}
+
   /** The number of callers that wait with each key. Callers with the same lease share a key. */
-  private final Map<ByteString, Integer> keys = new ConcurrentHashMap<>();
+  private final Map<Key, Integer> keys = new ConcurrentHashMap<>();
 
   private volatile boolean stopping;
 
@@ -125,12 +128,12 @@ public final class LockWaiters {
   }
 
   /** Called when a caller begins (1) or ceases (-1) to wait with a key. */
-  void count(ByteString key, int change) {
+  void count(Key key, int change) {
     keys.merge(key, change, (before, more) -> before + more == 0 ? null : before + more);
   }
 
   /** Whether a caller waits with a key. */
-  boolean waitsWith(ByteString key) {
+  boolean waitsWith(Key key) {
     return keys.containsKey(key);
   }
 
