@@ -212,7 +212,7 @@ final class DirectResponses {
 
   /**
    * Resets a stream, for example to end a response that has begun. The stream keeps its unsent data
-   * until the reset is written. So the connection is closed if its client does not read at all.
+   * until the reset is written. So the connection is closed if that takes too long.
    */
   void reset(Http2Stream stream, Http2Error error) {
     var to = context();
