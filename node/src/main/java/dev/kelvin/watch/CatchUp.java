@@ -1,11 +1,9 @@
 package dev.kelvin.watch;
 
-import com.google.protobuf.ByteString;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.store.Change;
 import dev.kelvin.store.Reader;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 
@@ -19,8 +17,7 @@ final class CatchUp {
   private final Reader reader;
   private final Delivery first;
   private final List<Delivery> deliveries = new ArrayList<>();
-  private final IntervalIndex<Delivery> index =
-      new IntervalIndex<>(Comparator.comparing(Delivery::watcher, Watcher.BY_STREAM));
+  private final WatchIndex<Delivery> index = new WatchIndex<>(Delivery::watcher);
   private final List<Delivery> matched = new ArrayList<>();
   private long walked;
 
@@ -39,7 +36,7 @@ final class CatchUp {
     for (var watcher : group) {
       var delivery = new Delivery(watches, watcher);
       deliveries.add(delivery);
-      index.add(watcher.range, delivery);
+      index.add(delivery);
     }
     first = deliveries.getFirst();
   }
@@ -65,9 +62,8 @@ final class CatchUp {
       return false;
     }
     revision = change.revision();
-    ByteString key = change.kv().getKey();
-    walked += key.size() + change.kv().getValue().size();
-    index.visit(key, (_, found) -> matched.addAll(found));
+    walked += change.kv().getKey().size() + change.kv().getValue().size();
+    index.visit(change, matched::addAll);
     if (!matched.isEmpty()) {
       var pendingEvent = new PendingEvent(change);
       matched.forEach(delivery -> add(delivery, pendingEvent, replaced));
@@ -79,7 +75,7 @@ final class CatchUp {
   private void add(
       Delivery delivery, PendingEvent pendingEvent, Function<Change, KeyValue> replaced) {
     var watcher = delivery.watcher();
-    if (!watcher.wants(pendingEvent.change())) {
+    if (!watcher.reaches(pendingEvent.change())) {
       return;
     }
     boolean previous = watcher.request.previous();
@@ -98,7 +94,7 @@ final class CatchUp {
     }
     if (!room || !delivery.add(pendingEvent)) {
       delivery.leaveAt(revision, pendingEvent.change().sub());
-      index.remove(watcher.range, delivery);
+      index.remove(delivery);
     }
     gathered += (long) (delivery.size() - before) * PendingEvent.REFERENCE_BYTES;
   }

@@ -7,13 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 
 /**
- * Passes one applied batch to the synced watches. Watches with the same range share one list of
- * events, and the size of all lists together is limited.
+ * Passes one applied batch to the synced watches. Watches with the same range and filters share one
+ * list of events, and the size of all lists together is limited.
  */
 final class Dispatch {
-  /** The watches with one range, and the events of the batch in this range. */
+  /** The watches with the same range and filters, and their events of the batch. */
   private static final class RangeEvents {
     private final List<Watcher> watchers;
 
@@ -29,9 +30,11 @@ final class Dispatch {
   }
 
   private final Watches watches;
-  private final Map<KeyRange, RangeEvents> ranges = new LinkedHashMap<>();
 
-  /** Bytes that the lists take, plus one for each watch that did not want a change in its range. */
+  /** By the first of their watches. */
+  private final Map<Watcher, RangeEvents> ranges = new LinkedHashMap<>();
+
+  /** Bytes that the lists take, plus one for each watch that begins after a change in its range. */
   private long cost;
 
   Dispatch(Watches watches) {
@@ -43,20 +46,20 @@ final class Dispatch {
    *
    * @return false if this takes too much memory or time; nothing can be delivered then
    */
-  boolean match(List<Change> changes, IntervalIndex<Watcher> synced) {
+  boolean match(List<Change> changes, WatchIndex<Watcher> synced) {
     for (var change : changes) {
       if (cost > watches.limits().gathered()) {
         return false;
       }
       var event = new PendingEvent(change);
-      synced.visit(change.kv().getKey(), (range, watchers) -> match(event, range, watchers));
+      synced.visit(change, watchers -> match(event, watchers));
     }
     return true;
   }
 
-  private void match(PendingEvent event, KeyRange range, Set<Watcher> watchers) {
-    if (watchers.stream().anyMatch(watcher -> watcher.wants(event.change()))) {
-      ranges.computeIfAbsent(range, _ -> new RangeEvents(watchers)).events.add(event);
+  private void match(PendingEvent event, SortedSet<Watcher> watchers) {
+    if (watchers.stream().anyMatch(watcher -> watcher.reaches(event.change()))) {
+      ranges.computeIfAbsent(watchers.first(), _ -> new RangeEvents(watchers)).events.add(event);
       cost += PendingEvent.REFERENCE_BYTES;
     } else {
       cost += watchers.size();
@@ -101,7 +104,7 @@ final class Dispatch {
   private void deliver(RangeEvents range, Watcher watcher, long revision) {
     var delivery = new Delivery(watches, watcher);
     for (var event : range.events) {
-      if (watcher.wants(event.change()) && !add(event, delivery)) {
+      if (watcher.reaches(event.change()) && !add(event, delivery)) {
         lag(delivery, event.revision(), event.change().sub());
         return;
       }

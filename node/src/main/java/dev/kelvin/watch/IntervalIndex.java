@@ -5,9 +5,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Finds the watchers of a key among many. Single keys are in a hash table, ranges in an interval
@@ -22,14 +22,14 @@ final class IntervalIndex<W> {
   private static final class Node<W> {
     private final KeyRange range;
     private final int priority;
-    private final Set<W> watchers;
+    private final SortedSet<W> watchers;
     private Node<W> left;
     private Node<W> right;
 
     /** Furthest end of the ranges in this subtree; null if one of them has no end. */
     private ByteString furthest;
 
-    Node(KeyRange range, int priority, Set<W> watchers) {
+    Node(KeyRange range, int priority, SortedSet<W> watchers) {
       this.watchers = watchers;
       this.range = range;
       this.priority = priority;
@@ -38,7 +38,7 @@ final class IntervalIndex<W> {
   }
 
   private final Comparator<W> watcherOrder;
-  private final Map<ByteString, Set<W>> single = new HashMap<>();
+  private final Map<ByteString, SortedSet<W>> single = new HashMap<>();
 
   /** Determines only the shape of the tree, and not what is found. */
   private final Random random = new Random(1);
@@ -78,8 +78,7 @@ final class IntervalIndex<W> {
     size += added ? 1 : 0;
   }
 
-  /** Returns whether the watcher was in the index. */
-  boolean remove(KeyRange range, W watcher) {
+  void remove(KeyRange range, W watcher) {
     boolean removed;
     if (range.single()) {
       var watchers = single.get(range.from());
@@ -95,31 +94,29 @@ final class IntervalIndex<W> {
       }
     }
     size -= removed ? 1 : 0;
-    return removed;
   }
 
   /**
    * Visits all watchers of a key, by range.
    *
-   * @param visitor gets each range with its watchers, which it must not change
+   * @param visitor gets the watchers of each range, which it must not change
    */
-  void visit(ByteString key, BiConsumer<KeyRange, Set<W>> visitor) {
+  void visit(ByteString key, Consumer<SortedSet<W>> visitor) {
     var watchers = single.get(key);
     if (watchers != null) {
-      visitor.accept(new KeyRange(key, ByteString.EMPTY), watchers);
+      visitor.accept(watchers);
     }
     visit(root, key, visitor);
   }
 
-  private static <W> void visit(
-      Node<W> node, ByteString key, BiConsumer<KeyRange, Set<W>> visitor) {
+  private static <W> void visit(Node<W> node, ByteString key, Consumer<SortedSet<W>> visitor) {
     if (node == null || !before(key, node.furthest)) {
       return;
     }
     visit(node.left, key, visitor);
     if (KeyRange.ORDER.compare(node.range.from(), key) <= 0) {
       if (before(key, node.range.end())) {
-        visitor.accept(node.range, node.watchers);
+        visitor.accept(node.watchers);
       }
       visit(node.right, key, visitor);
     }

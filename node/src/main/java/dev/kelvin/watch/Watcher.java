@@ -58,8 +58,7 @@ final class Watcher {
     }
   }
 
-  boolean wants(Change change) {
-    return reaches(change.revision(), change.sub())
-        && !(change.deletion() ? request.noDelete() : request.noPut());
+  boolean reaches(Change change) {
+    return reaches(change.revision(), change.sub());
   }
 }

@@ -41,7 +41,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
   /** Guards the fields below, the streams and their watchers. Never held during I/O. */
   final Object lock = new Object();
 
-  private final IntervalIndex<Watcher> synced = new IntervalIndex<>(Watcher.BY_STREAM);
+  private final WatchIndex<Watcher> synced = new WatchIndex<>(watcher -> watcher);
   private final Set<Watcher> lagging = new LinkedHashSet<>();
   private final Set<WatchStream> streams = new HashSet<>();
 
@@ -135,7 +135,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
   /** Makes a synced watch lag. Called with the lock held. */
   void unsync(Watcher watcher) {
     LOG.debugf("watch %d lags at revision %d", watcher.id, watcher.next);
-    synced.remove(watcher.range, watcher);
+    synced.remove(watcher);
     watcher.synced = false;
     lagging.add(watcher);
     checkCount();
@@ -244,7 +244,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
   private void place(Watcher watcher) {
     watcher.synced = insync(watcher);
     if (watcher.synced) {
-      synced.add(watcher.range, watcher);
+      synced.add(watcher);
     } else {
       lagging.add(watcher);
     }
@@ -266,7 +266,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
     keyBytes -= watcher.request.keyBytes();
     watcher.closed = true;
     if (watcher.synced) {
-      synced.remove(watcher.range, watcher);
+      synced.remove(watcher);
     } else {
       lagging.remove(watcher);
     }

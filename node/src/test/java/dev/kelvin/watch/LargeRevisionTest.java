@@ -391,6 +391,22 @@ class LargeRevisionTest {
   }
 
   @Test
+  void watchesThatFilterEventsOutDoNotMakeOthersLag() {
+    try (var others = new Watches(store, SHORT_LISTS)) {
+      var filtering = new Client(others);
+      for (int i = 0; i < 5000; i++) {
+        filtering.stream.create(
+            new WatchRequest(0, ALL, ALL, 0, true, true, false, false, PART_BYTES));
+      }
+      long revision = deleteAtOnce(15);
+      others.changed(changes(), revision);
+      assertTrue(others.dispatch());
+      assertEquals(0, others.lagging());
+      assertEquals(List.of(), filtering.events);
+    }
+  }
+
+  @Test
   void watchesWhoseEventsDoNotFitReadThemFromTheStore() {
     try (var others = new Watches(store, SHORT_LISTS)) {
       var herd = IntStream.range(0, 200).mapToObj(_ -> new Client(others)).toList();
