@@ -4,7 +4,9 @@ import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.store.Change;
 import dev.kelvin.store.Reader;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
 import java.util.function.Function;
 
 /**
@@ -17,6 +19,11 @@ final class CatchUp {
   private final Reader reader;
   private final Delivery first;
   private final List<Delivery> deliveries = new ArrayList<>();
+
+  /** Watches whose position the scan has not reached. They cost nothing until it does. */
+  private final PriorityQueue<Delivery> ahead =
+      new PriorityQueue<>(Comparator.comparing(Delivery::watcher, Watcher.BY_POSITION));
+
   private final WatchIndex<Delivery> index = new WatchIndex<>(Delivery::watcher);
   private final List<Delivery> matched = new ArrayList<>();
   private long walked;
@@ -33,11 +40,8 @@ final class CatchUp {
   CatchUp(Watches watches, Reader reader, List<Watcher> group) {
     this.watches = watches;
     this.reader = reader;
-    for (var watcher : group) {
-      var delivery = new Delivery(watches, watcher);
-      deliveries.add(delivery);
-      index.add(delivery);
-    }
+    group.forEach(watcher -> deliveries.add(new Delivery(watches, watcher)));
+    ahead.addAll(deliveries);
     first = deliveries.getFirst();
   }
 
@@ -55,7 +59,7 @@ final class CatchUp {
 
   private boolean visit(Change change, Function<Change, KeyValue> replaced) {
     boolean begins = change.revision() != revision;
-    if (index.size() == 0
+    if (index.size() + ahead.size() == 0
         || watches.closed()
         || (walked >= watches.limits().walk() && (begins || first.served()))) {
       stop = change;
@@ -63,6 +67,9 @@ final class CatchUp {
     }
     revision = change.revision();
     walked += change.kv().getKey().size() + change.kv().getValue().size();
+    while (!ahead.isEmpty() && ahead.peek().watcher().reaches(change)) {
+      index.add(ahead.remove());
+    }
     index.visit(change, matched::addAll);
     if (!matched.isEmpty()) {
       var pendingEvent = new PendingEvent(change);
@@ -74,11 +81,7 @@ final class CatchUp {
 
   private void add(
       Delivery delivery, PendingEvent pendingEvent, Function<Change, KeyValue> replaced) {
-    var watcher = delivery.watcher();
-    if (!watcher.reaches(pendingEvent.change())) {
-      return;
-    }
-    boolean previous = watcher.request.previous();
+    boolean previous = delivery.watcher().request.previous();
     if (!pendingEvent.prepared(previous)) {
       pendingEvent.prepare(previous, replaced);
       walked += pendingEvent.bytes(previous);

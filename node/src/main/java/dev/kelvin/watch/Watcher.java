@@ -13,6 +13,10 @@ final class Watcher {
       Comparator.<Watcher>comparingLong(watcher -> watcher.stream.number)
           .thenComparingLong(watcher -> watcher.id);
 
+  static final Comparator<Watcher> BY_POSITION =
+      Comparator.<Watcher>comparingLong(watcher -> watcher.next)
+          .thenComparingInt(watcher -> watcher.sub);
+
   final WatchStream stream;
   final WatchRequest request;
   final long id;

@@ -2,6 +2,7 @@ package dev.kelvin.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -16,6 +17,7 @@ import dev.kelvin.store.Store;
 import dev.kelvin.store.StoreConfig;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -403,6 +405,35 @@ class LargeRevisionTest {
       assertTrue(others.dispatch());
       assertEquals(0, others.lagging());
       assertEquals(List.of(), filtering.events);
+    }
+  }
+
+  /** Asking each of these watches about each change would take a billion steps. */
+  @Test
+  void laggingWatchesCostNothingBeforeTheirRevision() {
+    int keys = 20_000;
+    try (var others = new Watches(store, WatchLimits.STANDARD)) {
+      for (int i = 0; i < keys; i++) {
+        feed.add(Feed.put("key" + i, ""));
+      }
+      feed.apply();
+      var early = new Client(others);
+      early.watch(1);
+      var late = new Client(others);
+      for (int i = 0; i < 50_000; i++) {
+        late.watch(store.revision() + 1);
+      }
+      others.changed(null, store.revision());
+      assertTrue(others.dispatch());
+      assertTimeout(
+          Duration.ofSeconds(5),
+          () -> {
+            while (others.catchUp()) {
+              early.read();
+            }
+          });
+      assertEquals(keys, early.events.size());
+      assertEquals(0, others.lagging());
     }
   }
 
