@@ -77,7 +77,7 @@ public final class FakeStore implements Reader {
   private final Map<Long, List<ByteString>> leaseKeys = new ConcurrentHashMap<>();
 
   /** Applies a request of a client. */
-  Outcome apply(CommandKind kind, byte[] payload) {
+  public Outcome apply(CommandKind kind, byte[] payload) {
     try {
       return switch (kind) {
         case PUT -> put(PutRequest.parseFrom(payload));

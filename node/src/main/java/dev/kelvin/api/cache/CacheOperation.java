@@ -143,8 +143,6 @@ abstract class CacheOperation extends Operation {
       if (hold(read.size())) {
         value = read;
         answer(OK);
-      } else {
-        answer(ERROR);
       }
     }
 

@@ -61,6 +61,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private final MemoryBudget budget;
   private final ConnectionTimeouts patience;
   private final ArrayDeque<Operation> underWay = new ArrayDeque<>();
+  private final ReadWindow reads = new ReadWindow(underWay);
 
   /** The number of reads for each key with unanswered requests, or -1 for a write. */
   private final Map<ByteString, Integer> keys = new HashMap<>();
@@ -82,14 +83,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private Operation waiting;
 
   private int bytesUnderWay;
-  private int readsUnderWay;
-
-  /**
-   * The size that the answer of a read is expected to have, in bytes. It is large until answers
-   * show that they are small.
-   */
-  private int readBytes = MAX_BYTES_UNDER_WAY / 16;
-
   private long taken;
   private boolean drainDue;
 
@@ -125,6 +118,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   MemoryBudget budget() {
     return budget;
+  }
+
+  ReadWindow reads() {
+    return reads;
   }
 
   /** Sets the client that makes the next requests. */
@@ -191,9 +188,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   private boolean free() {
     boolean room =
-        underWay.isEmpty()
-            || underWay.size() < MAX_UNDER_WAY
-                && bytesUnderWay + (readsUnderWay + 1L) * readBytes < MAX_BYTES_UNDER_WAY;
+        underWay.isEmpty() || underWay.size() < MAX_UNDER_WAY && reads.open(bytesUnderWay);
     return room && context.channel().isWritable() && (waiting == null || !conflicts(waiting));
   }
 
@@ -220,7 +215,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
     if (operation.key() != null) {
       keys.merge(operation.key(), operation.write() ? -1 : 1, Integer::sum);
-      readsUnderWay += operation.write() ? 0 : 1;
+      if (!operation.write()) {
+        reads.started();
+      }
     }
     alone = operation.alone();
     operation.begin(
@@ -240,8 +237,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
       if (operation.write()) {
         keys.remove(operation.key());
       } else {
-        keys.computeIfPresent(operation.key(), (key, reads) -> reads == 1 ? null : reads - 1);
-        readsUnderWay--;
+        keys.computeIfPresent(operation.key(), (key, count) -> count == 1 ? null : count - 1);
+        reads.answered(operation);
       }
     }
     drainSoon();
@@ -268,6 +265,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
       context.flush();
       patience.written();
     }
+    if (context.channel().isWritable()) {
+      reads.repeat();
+    }
     advance();
   }
 
@@ -281,13 +281,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     for (var next = underWay.peek();
         next != null && next.answered() && out.readableBytes() < WRITE_BYTES;
         next = underWay.peek()) {
-      int before = out.readableBytes();
       underWay.remove();
       next.encode(out);
-      if (next.key() != null && !next.write()) {
-        // The largest recent answer: the value decays by an eighth with each smaller one.
-        readBytes = Math.max(out.readableBytes() - before, readBytes - readBytes / 8);
-      }
+      reads.written(next);
       bytesUnderWay -= next.size();
       held += next.held();
       meter.count(next.result());
@@ -387,7 +383,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       budget.giveBack(waiting.held());
     }
     for (var operation : underWay) {
-      if (operation.answered()) {
+      if (operation.answered() || operation.postponed()) {
         budget.giveBack(operation.held());
       }
     }

@@ -140,9 +140,7 @@ final class JsonHandler extends JsonOperation {
           "failed_precondition",
           "the value is not UTF-8: ask with \"encoding\":\"base64\"",
           json -> {});
-    } else if (!hold(ESCAPED * value.size())) {
-      refuse(ApiError.TOO_MANY_REQUESTS);
-    } else {
+    } else if (hold(ESCAPED * value.size())) {
       boolean base64 = request.base64();
       answer(
           TcpServerMeter.Result.OK,

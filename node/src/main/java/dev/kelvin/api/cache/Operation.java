@@ -3,6 +3,7 @@ package dev.kelvin.api.cache;
 import com.google.protobuf.ByteString;
 import dev.kelvin.api.Exchange;
 import dev.kelvin.api.MemoryBudget;
+import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.Executor;
@@ -18,6 +19,8 @@ abstract class Operation implements Exchange {
   private final int size;
   private int held;
   private Caller caller;
+  private int valueBytes;
+  private boolean postponed;
   private boolean answered;
 
   /**
@@ -51,17 +54,39 @@ abstract class Operation implements Exchange {
     return held;
   }
 
+  /** The part of {@link #held} that is for the value in the answer of a read. */
+  final int valueBytes() {
+    return valueBytes;
+  }
+
   /**
-   * Takes memory for the answer.
+   * Takes memory for the value that a read has found. Without it, the read is postponed or refused.
    *
-   * @return false if there is none
+   * @return whether the caller is to answer with the value
    */
   final boolean hold(int bytes) {
-    if (!connection.budget().take(bytes)) {
+    postponed = connection.reads().postpone(this, bytes);
+    if (postponed) {
       return false;
     }
+    if (!connection.budget().take(bytes)) {
+      refuse(ApiError.TOO_MANY_REQUESTS);
+      return false;
+    }
+    valueBytes = bytes;
     held += bytes;
     return true;
+  }
+
+  /** Whether this is a read that waits for room in the {@link ReadWindow}. */
+  final boolean postponed() {
+    return postponed;
+  }
+
+  /** Starts a postponed read again. */
+  final void repeat() {
+    postponed = false;
+    begin();
   }
 
   final boolean answered() {

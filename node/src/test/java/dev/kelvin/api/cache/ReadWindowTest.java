@@ -1,0 +1,115 @@
+package dev.kelvin.api.cache;
+
+import static dev.kelvin.api.cache.Bytes.found;
+import static dev.kelvin.api.cache.Bytes.get;
+import static dev.kelvin.api.cache.Bytes.join;
+import static dev.kelvin.api.cache.Bytes.set;
+import static dev.kelvin.api.cache.Bytes.status;
+import static java.util.Collections.nCopies;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import dev.kelvin.proto.etcdserverpb.PutRequest;
+import dev.kelvin.store.CommandKind;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import org.junit.jupiter.api.Test;
+
+/** Pipelines of reads whose values together are much larger than the node's memory for them. */
+class ReadWindowTest {
+  private static final long MEMORY = 3 << 20;
+  private static final int READS = 300;
+  private static final String LARGE = "v".repeat(100_000);
+
+  /** A client that reads only when the test says so. */
+  private static final class SlowReader extends ChannelOutboundHandlerAdapter {
+    private ChannelHandlerContext context;
+
+    @Override
+    public void flush(ChannelHandlerContext ctx) {
+      context = ctx;
+    }
+
+    void read() {
+      context.flush();
+    }
+  }
+
+  private static Line withLargeValue(Line line) {
+    var put =
+        PutRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("large"))
+            .setValue(ByteString.copyFromUtf8(LARGE));
+    line.node.store.apply(CommandKind.PUT, put.build().toByteArray());
+    return line;
+  }
+
+  /** Makes the connection expect short answers. */
+  private static Line afterShortReads(Line line) {
+    line.send(join(nCopies(READS, get("none"))));
+    assertArrayEquals(join(nCopies(READS, status(3))), line.answers());
+    return line;
+  }
+
+  @Test
+  void answersThatWaitForAnEarlierOneKeepFurtherReadsFromStarting() {
+    try (var line = withLargeValue(Line.cache(MEMORY))) {
+      line.replica.holdBack = true;
+      line.send(set("k", "v", 0));
+      line.replica.holdBack = false;
+      for (int i = 0; i < READS; i++) {
+        line.send(get("large"));
+      }
+      assertTrue(line.replica.barriers < 20, line.replica.barriers + " reads have started");
+      line.replica.release();
+      assertArrayEquals(join(status(1), join(nCopies(READS, found(LARGE)))), line.answers());
+      assertEquals(READS, line.replica.barriers);
+    }
+  }
+
+  @Test
+  void largeValuesAfterShortOnesAreAllAnsweredBeforeTheNextWrite() {
+    try (var line = afterShortReads(withLargeValue(Line.cache(MEMORY)))) {
+      line.send(join(join(nCopies(READS, get("large"))), set("large", "new", 0), get("large")));
+      assertArrayEquals(
+          join(join(nCopies(READS, found(LARGE))), status(1), found("new")), line.answers());
+      assertEquals(0, line.budget.taken());
+    }
+  }
+
+  @Test
+  void theFirstReadIsAnsweredThoughLaterOnesHaveTakenTheRoom() {
+    try (var line = afterShortReads(withLargeValue(Line.cache(MEMORY)))) {
+      line.replica.holdBack = true;
+      line.send(join(nCopies(READS, get("large"))));
+      line.replica.holdBack = false;
+      line.replica.release();
+      assertArrayEquals(join(nCopies(READS, found(LARGE))), line.answers());
+    }
+  }
+
+  @Test
+  void jsonAnswersLargeValuesAfterShortOnes() {
+    try (var line = withLargeValue(Line.json(MEMORY))) {
+      line.send("{\"op\":\"get\",\"key\":\"none\"}\n".repeat(READS)).answers();
+      line.send("{\"op\":\"get\",\"key\":\"large\"}\n".repeat(READS));
+      assertEquals(READS, line.text().lines().filter(answer -> answer.contains(LARGE)).count());
+    }
+  }
+
+  @Test
+  void aClientThatLeavesBeforeItsReadsAreRepeatedHoldsNoMemory() {
+    var line = afterShortReads(withLargeValue(Line.cache(MEMORY)));
+    try (line) {
+      var client = new SlowReader();
+      line.channel.pipeline().addFirst(client);
+      line.send(join(nCopies(READS, get("large")))).answers();
+      client.read();
+      assertArrayEquals(found(LARGE), line.answers());
+      assertTrue(line.budget.taken() < MEMORY / 2, line.budget.taken() + " bytes");
+    }
+    assertEquals(0, line.budget.taken());
+  }
+}
