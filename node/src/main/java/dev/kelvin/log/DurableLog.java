@@ -21,6 +21,8 @@ import java.util.List;
 public final class DurableLog implements EntrySource, AutoCloseable {
   private static final int BUFFER = 1 << 16;
   private static final int BUFFER_MAX = 1 << 20;
+  private static final int PAGE = 4096;
+  private static final byte[] ZEROS = new byte[PAGE];
 
   private final SegmentFiles files;
   private final LogIndex index;
@@ -252,7 +254,7 @@ public final class DurableLog implements EntrySource, AutoCloseable {
       Entry e = entries.get(i);
       int size = RecordFormat.size(e.data().length);
       boolean full = position + buffer.position() + size > active.fileSize;
-      if (full || buffer.position() + size > Math.max(buffer.capacity(), BUFFER_MAX)) {
+      if (full || needed(size) > Math.max(buffer.capacity(), BUFFER_MAX)) {
         flush(entries.subList(done, i));
         done = i;
       }
@@ -273,8 +275,13 @@ public final class DurableLog implements EntrySource, AutoCloseable {
     grow(size);
   }
 
+  /** Returns the capacity that the buffer needs for one more record, and for {@link #fillPage}. */
+  private int needed(int size) {
+    return buffer.position() + size + PAGE;
+  }
+
   private void grow(int size) {
-    int needed = buffer.position() + size;
+    int needed = needed(size);
     if (needed > buffer.capacity()) {
       int capacity = Math.max(needed, Math.min(BUFFER_MAX, buffer.capacity() * 4));
       buffer = ByteBuffer.allocateDirect(capacity).put(buffer.flip());
@@ -287,10 +294,10 @@ public final class DurableLog implements EntrySource, AutoCloseable {
    */
   private void flush(List<Entry> entries) throws IOException {
     if (buffer.position() > 0) {
-      buffer.flip();
-      int size = buffer.limit();
+      int size = buffer.position();
+      fillPage();
       dirty = true;
-      active.file.write(buffer, position);
+      active.file.write(buffer.flip(), position);
       position += size;
       buffer.clear();
     }
@@ -303,6 +310,18 @@ public final class DurableLog implements EntrySource, AutoCloseable {
         index.add(e.index(), e.term(), at, e);
         at += RecordFormat.size(e.data().length);
       }
+    }
+  }
+
+  /**
+   * Adds zeros to the buffer if it begins a page of the file and ends within it. The operating
+   * system would otherwise read the rest of the page from the disk first, unless it is cached.
+   */
+  private void fillPage() {
+    long end = position + buffer.position();
+    long page = (end - 1) / PAGE * PAGE;
+    if (page >= position) {
+      buffer.put(ZEROS, 0, (int) (Math.min(page + PAGE, active.fileSize) - end));
     }
   }
 

@@ -72,6 +72,28 @@ class DurableLogTest {
   }
 
   @Test
+  void appendsDoNotWaitForReadsOfTheDevice() {
+    var disk = new SimDisk(1);
+    // A segment does not end with a page.
+    var config = new LogConfig(1_500_000, 0, 2, () -> 42);
+    var log = DurableLog.create(disk, config, new HardState(1, 1, 0), 0, 0);
+    var random = new SplittableRandom(1);
+    List<Entry> expected = new ArrayList<>();
+    for (int i = 0; i < 600; i++) {
+      var entries =
+          run(expected.size() + 1, i % 200 == 0 ? 900 : 1 + i % 3, 1, random.nextInt(3000));
+      log.append(null, entries);
+      log.sync();
+      expected.addAll(entries);
+    }
+    // Those are for the headers of the segments.
+    assertEquals(log.segments(), disk.fetches());
+    assertEquals(log.sizeOnDisk(), disk.used());
+    disk.crash();
+    same(expected, all(DurableLog.open(disk, config)));
+  }
+
+  @Test
   void memoryHoldsOnePositionForManySmallEntries() {
     var header = new SegmentHeader(1, true, 0, 0, HardState.EMPTY, 0, 0);
     var segment = new Segment(header, null, 64 << 20);

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
  */
 public final class SimDisk implements Disk {
   private static final int SECTOR = 512;
+  private static final int PAGE = 4096;
 
   /** Power went at the operation asked for by {@link #failAfter}. */
   public static final class PowerLoss extends IOException {
@@ -38,6 +40,7 @@ public final class SimDisk implements Disk {
   private Runnable duringForces = () -> {};
   private int forces;
   private int writes;
+  private int fetches;
 
   public SimDisk(long seed) {
     random = new SplittableRandom(seed);
@@ -51,6 +54,14 @@ public final class SimDisk implements Disk {
   /** How many writes there were. */
   public int writes() {
     return writes;
+  }
+
+  /**
+   * How many pages were read from the device so that a write could change a part of them. The cache
+   * holds only the pages that were written since their file was opened.
+   */
+  public int fetches() {
+    return fetches;
   }
 
   /** Makes every force fail, or no longer. */
@@ -245,6 +256,7 @@ public final class SimDisk implements Disk {
   private final class Handle implements File {
     private final Inode inode;
     private final int born;
+    private final BitSet cached = new BitSet();
     private boolean closed;
 
     Handle(Inode inode, int born) {
@@ -288,6 +300,12 @@ public final class SimDisk implements Disk {
       check();
       step();
       writes++;
+      long end = position + source.remaining();
+      for (int page = (int) (position / PAGE); page * PAGE < end; page++) {
+        boolean part = page * PAGE < position || end < Math.min((page + 1) * PAGE, inode.size);
+        fetches += part && !cached.get(page) ? 1 : 0;
+        cached.set(page);
+      }
       inode.write(source, Math.toIntExact(position));
     }
 
