@@ -135,15 +135,16 @@ abstract class CacheOperation extends Operation {
     @Override
     public void done(Outcome outcome) {
       var found = (RangeResponse) ((Outcome.Done) outcome).response();
-      if (found.getKvsCount() == 0) {
-        answer(NOT_FOUND);
-        return;
+      if (hold(found, 1)) {
+        value = found.getKvsCount() == 0 ? null : found.getKvs(0).getValue();
+        answer(value == null ? NOT_FOUND : OK);
       }
-      var read = found.getKvs(0).getValue();
-      if (hold(read.size())) {
-        value = read;
-        answer(OK);
-      }
+    }
+
+    @Override
+    void takeBack() {
+      super.takeBack();
+      value = null;
     }
 
     @Override

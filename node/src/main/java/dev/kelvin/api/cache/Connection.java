@@ -1,6 +1,5 @@
 package dev.kelvin.api.cache;
 
-import com.google.protobuf.ByteString;
 import dev.kelvin.api.MemoryBudget;
 import dev.kelvin.login.Caller;
 import dev.kelvin.transport.CommonName;
@@ -16,8 +15,6 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -26,11 +23,8 @@ import org.jboss.logging.Logger;
 
 /**
  * The connection of one client. It starts requests in the order in which they arrive, runs several
- * at a time, and sends the answers in the order of the requests.
- *
- * <p>If two requests have the same key and one of them changes it, the second one starts only after
- * the first one is answered. So they take effect in order, even if the node has to send a proposal
- * again to a new leader, and a read sees all earlier writes to its key.
+ * at a time, and sends the answers in the order of the requests. Requests for the same key also
+ * take effect in that order ({@link KeyOrder}).
  *
  * <p>The connection reads no further requests while too many are unanswered, or while the client
  * does not read its answers. Its state is confined to its event loop.
@@ -62,9 +56,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private final ConnectionTimeouts patience;
   private final ArrayDeque<Operation> underWay = new ArrayDeque<>();
   private final ReadWindow reads = new ReadWindow(underWay);
-
-  /** The number of reads for each key with unanswered requests, or -1 for a write. */
-  private final Map<ByteString, Integer> keys = new HashMap<>();
+  private final KeyOrder keys = new KeyOrder();
 
   /** Makes the next requests. For nobody, the client's certificate counts. */
   private Caller client = Caller.NOBODY;
@@ -193,11 +185,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   private boolean conflicts(Operation operation) {
-    if (alone) {
-      return true;
-    }
-    var others = operation.key() == null ? null : keys.get(operation.key());
-    return others != null && (operation.write() || others < 0);
+    return alone || keys.conflicts(operation);
   }
 
   private void begin(Operation operation) {
@@ -214,7 +202,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       return;
     }
     if (operation.key() != null) {
-      keys.merge(operation.key(), operation.write() ? -1 : 1, Integer::sum);
+      keys.started(operation);
       if (!operation.write()) {
         reads.started();
       }
@@ -234,10 +222,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
       alone = false;
     }
     if (operation.key() != null) {
-      if (operation.write()) {
-        keys.remove(operation.key());
-      } else {
-        keys.computeIfPresent(operation.key(), (key, count) -> count == 1 ? null : count - 1);
+      keys.answered(operation);
+      if (!operation.write()) {
         reads.answered(operation);
       }
     }
@@ -273,21 +259,20 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   /** Writes the next answers, up to a size limit. Returns false if there are none. */
   private boolean writeSome() {
-    if (underWay.isEmpty() || !underWay.peek().answered()) {
+    if (!settleOldest()) {
       return false;
     }
     var out = context.alloc().ioBuffer();
     long held = 0;
-    for (var next = underWay.peek();
-        next != null && next.answered() && out.readableBytes() < WRITE_BYTES;
-        next = underWay.peek()) {
-      underWay.remove();
+    do {
+      var next = underWay.remove();
       next.encode(out);
+      keys.written(next);
       reads.written(next);
       bytesUnderWay -= next.size();
       held += next.held();
       meter.count(next.result());
-    }
+    } while (out.readableBytes() < WRITE_BYTES && settleOldest());
     while (out.readableBytes() > WRITE_BYTES) {
       // The timeouts see that a client reads when it has taken a whole piece.
       context.write(out.readRetainedSlice(WRITE_BYTES));
@@ -295,6 +280,15 @@ final class Connection extends ChannelInboundHandlerAdapter {
     long sent = held;
     context.write(out).addListener(done -> budget.giveBack(sent));
     return true;
+  }
+
+  /** Returns whether the oldest request has its final answer. A stale answer is taken back. */
+  private boolean settleOldest() {
+    var oldest = underWay.peek();
+    if (oldest != null && oldest.answered() && keys.stale(oldest)) {
+      reads.takeBack(oldest.key());
+    }
+    return oldest != null && oldest.answered();
   }
 
   /**

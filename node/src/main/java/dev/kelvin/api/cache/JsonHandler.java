@@ -120,6 +120,9 @@ final class JsonHandler extends JsonOperation {
   }
 
   private void found(RangeResponse found) {
+    if (!hold(found, ESCAPED)) {
+      return;
+    }
     long revision = found.getHeader().getRevision();
     if (found.getKvsCount() == 0) {
       answer(
@@ -140,7 +143,7 @@ final class JsonHandler extends JsonOperation {
           "failed_precondition",
           "the value is not UTF-8: ask with \"encoding\":\"base64\"",
           json -> {});
-    } else if (hold(ESCAPED * value.size())) {
+    } else {
       boolean base64 = request.base64();
       answer(
           TcpServerMeter.Result.OK,

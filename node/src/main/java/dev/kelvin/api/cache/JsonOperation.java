@@ -42,6 +42,12 @@ abstract class JsonOperation extends Operation {
   }
 
   @Override
+  final void takeBack() {
+    super.takeBack();
+    fields = null;
+  }
+
+  @Override
   public final void refuse(ApiError error) {
     refuse(code(error), error.text(), json -> {});
   }

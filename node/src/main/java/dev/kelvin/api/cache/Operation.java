@@ -5,6 +5,7 @@ import dev.kelvin.api.Exchange;
 import dev.kelvin.api.MemoryBudget;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
+import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.Executor;
 
@@ -20,6 +21,8 @@ abstract class Operation implements Exchange {
   private int held;
   private Caller caller;
   private int valueBytes;
+  private long revision;
+  private boolean overlapping;
   private boolean postponed;
   private boolean answered;
 
@@ -59,12 +62,28 @@ abstract class Operation implements Exchange {
     return valueBytes;
   }
 
+  /** The revision of the store at which a read has found its result; 0 without a result. */
+  final long revision() {
+    return revision;
+  }
+
+  /** Whether this read started while an earlier one had its key; see {@link KeyOrder}. */
+  final boolean overlapping() {
+    return overlapping;
+  }
+
+  final void overlap() {
+    overlapping = true;
+  }
+
   /**
-   * Takes memory for the value that a read has found. Without it, the read is postponed or refused.
+   * Takes memory for the result of a read. Without it, the read is postponed or refused.
    *
-   * @return whether the caller is to answer with the value
+   * @param expansion bytes in the answer for each byte of the value
+   * @return whether the caller is to answer with the result
    */
-  final boolean hold(int bytes) {
+  final boolean hold(RangeResponse found, int expansion) {
+    int bytes = found.getKvsCount() == 0 ? 0 : expansion * found.getKvs(0).getValue().size();
     postponed = connection.reads().postpone(this, bytes);
     if (postponed) {
       return false;
@@ -73,9 +92,20 @@ abstract class Operation implements Exchange {
       refuse(ApiError.TOO_MANY_REQUESTS);
       return false;
     }
+    revision = found.getHeader().getRevision();
     valueBytes = bytes;
     held += bytes;
     return true;
+  }
+
+  /** Drops the result of an answered read, which is postponed then. */
+  void takeBack() {
+    connection.budget().giveBack(valueBytes);
+    held -= valueBytes;
+    valueBytes = 0;
+    revision = 0;
+    answered = false;
+    postponed = true;
   }
 
   /** Whether this is a read that waits for room in the {@link ReadWindow}. */

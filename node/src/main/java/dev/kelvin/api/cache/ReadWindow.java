@@ -1,5 +1,6 @@
 package dev.kelvin.api.cache;
 
+import com.google.protobuf.ByteString;
 import java.util.Queue;
 
 /**
@@ -26,9 +27,11 @@ final class ReadWindow {
     this.underWay = underWay;
   }
 
-  /** Whether a further read may start while requests of this size are under way. */
+  /** Whether a further request may start while requests of this size are under way. */
   boolean open(int requestBytes) {
-    return postponed == 0 && fits(requestBytes);
+    // Only reads correct the estimate. Among writes alone it must not count.
+    boolean reading = running > 0 || unwrittenBytes > 0;
+    return postponed == 0 && (reading ? fits(requestBytes) : requestBytes < MAX_BYTES);
   }
 
   private boolean fits(int requestBytes) {
@@ -61,6 +64,20 @@ final class ReadWindow {
 
   void written(Operation operation) {
     unwrittenBytes -= operation.valueBytes();
+  }
+
+  /**
+   * Postpones all reads of a key that have a result. If they were repeated one at a time, each
+   * would make the next one stale.
+   */
+  void takeBack(ByteString key) {
+    for (var read : underWay) {
+      if (read.revision() > 0 && key.equals(read.key())) {
+        unwrittenBytes -= read.valueBytes();
+        postponed++;
+        read.takeBack();
+      }
+    }
   }
 
   /** Repeats the oldest postponed reads, as far as there is room. */

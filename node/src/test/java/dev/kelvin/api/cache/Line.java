@@ -2,6 +2,7 @@ package dev.kelvin.api.cache;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import com.google.protobuf.ByteString;
 import dev.kelvin.api.FakeNode;
 import dev.kelvin.api.FakeReplica;
 import dev.kelvin.api.Handlers;
@@ -9,6 +10,8 @@ import dev.kelvin.api.Limits;
 import dev.kelvin.api.MemoryBudget;
 import dev.kelvin.api.ReadPool;
 import dev.kelvin.api.RequestHandler;
+import dev.kelvin.proto.etcdserverpb.PutRequest;
+import dev.kelvin.store.CommandKind;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -59,6 +62,16 @@ final class Line implements AutoCloseable {
           var requests = line.requests();
           return connection -> new JsonDecoder(connection, line.node, requests);
         });
+  }
+
+  /** Writes a key as another client would. */
+  Line store(String key, String value) {
+    var put =
+        PutRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8(key))
+            .setValue(ByteString.copyFromUtf8(value));
+    node.store.apply(CommandKind.PUT, put.build().toByteArray());
+    return this;
   }
 
   Line send(byte[] bytes) {

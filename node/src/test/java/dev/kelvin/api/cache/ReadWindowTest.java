@@ -10,9 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
-import dev.kelvin.proto.etcdserverpb.PutRequest;
-import dev.kelvin.store.CommandKind;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import org.junit.jupiter.api.Test;
@@ -38,12 +35,7 @@ class ReadWindowTest {
   }
 
   private static Line withLargeValue(Line line) {
-    var put =
-        PutRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8("large"))
-            .setValue(ByteString.copyFromUtf8(LARGE));
-    line.node.store.apply(CommandKind.PUT, put.build().toByteArray());
-    return line;
+    return line.store("large", LARGE);
   }
 
   /** Makes the connection expect short answers. */
@@ -96,6 +88,18 @@ class ReadWindowTest {
       line.send("{\"op\":\"get\",\"key\":\"none\"}\n".repeat(READS)).answers();
       line.send("{\"op\":\"get\",\"key\":\"large\"}\n".repeat(READS));
       assertEquals(READS, line.text().lines().filter(answer -> answer.contains(LARGE)).count());
+    }
+  }
+
+  @Test
+  void writesRunTogetherAfterAReadThatFilledTheWindow() {
+    try (var line = Line.cache(MEMORY).store("huge", "v".repeat(1_200_000))) {
+      line.send(get("huge")).answers();
+      line.replica.holdBack = true;
+      for (int i = 0; i < 100; i++) {
+        line.send(set("k" + i, "v", 0));
+      }
+      assertEquals(100, line.replica.proposals.get());
     }
   }
 
