@@ -2,7 +2,6 @@ package dev.kelvin.watch;
 
 import dev.kelvin.proto.mvccpb.Event;
 import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Collects the next events of one watch until they make up a response. A response contains whole
@@ -12,7 +11,7 @@ final class Delivery {
   private final Watches watches;
   private final Watcher watcher;
   private final boolean previous;
-  private final List<PendingEvent> due = new ArrayList<>();
+  private final ArrayList<PendingEvent> due = new ArrayList<>();
   private long bytes;
 
   /** Number of the events in {@link #due}, from the first on, that belong to complete revisions. */
@@ -42,6 +41,11 @@ final class Delivery {
    */
   boolean served() {
     return told || refused;
+  }
+
+  /** Returns whether the stream has refused a response of this delivery. */
+  boolean refused() {
+    return refused;
   }
 
   /**
@@ -128,6 +132,8 @@ final class Delivery {
       due.clear();
       bytes = 0;
     }
+    // A scan keeps this object, and no longer counts its list.
+    due.trimToSize();
   }
 
   private boolean tell(int count, boolean more, long upTo) {

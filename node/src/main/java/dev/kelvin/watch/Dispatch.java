@@ -3,6 +3,7 @@ package dev.kelvin.watch;
 import dev.kelvin.store.Change;
 import dev.kelvin.store.Reader;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,13 +19,20 @@ final class Dispatch {
   private static final class RangeEvents {
     private final List<Watcher> watchers;
 
+    /** The watch that continues first. Watches can begin at a later revision. */
+    private final Watcher earliest;
+
     /** Whether a watch wants previous values. */
     private final boolean previous;
 
     private final List<PendingEvent> events = new ArrayList<>();
 
+    /** Whether these events made an oversized response for which there was no room. */
+    private boolean oversized;
+
     RangeEvents(Set<Watcher> watchers) {
       this.watchers = List.copyOf(watchers);
+      earliest = Collections.min(watchers, Watcher.BY_POSITION);
       previous = watchers.stream().anyMatch(watcher -> watcher.request.previous());
     }
   }
@@ -34,7 +42,7 @@ final class Dispatch {
   /** By the first of their watches. */
   private final Map<Watcher, RangeEvents> ranges = new LinkedHashMap<>();
 
-  /** Bytes that the lists take, plus one for each watch that begins after a change in its range. */
+  /** Bytes that the lists take if no watch begins after a change in its range. */
   private long cost;
 
   Dispatch(Watches watches) {
@@ -58,12 +66,11 @@ final class Dispatch {
   }
 
   private void match(PendingEvent event, SortedSet<Watcher> watchers) {
-    if (watchers.stream().anyMatch(watcher -> watcher.reaches(event.change()))) {
-      ranges.computeIfAbsent(watchers.first(), _ -> new RangeEvents(watchers)).events.add(event);
-      cost += PendingEvent.REFERENCE_BYTES;
-    } else {
-      cost += watchers.size();
+    var range = ranges.computeIfAbsent(watchers.first(), _ -> new RangeEvents(watchers));
+    if (range.earliest.reaches(event.change())) {
+      range.events.add(event);
     }
+    cost += PendingEvent.REFERENCE_BYTES;
   }
 
   /**
@@ -104,13 +111,13 @@ final class Dispatch {
   private void deliver(RangeEvents range, Watcher watcher, long revision) {
     var delivery = new Delivery(watches, watcher);
     for (var event : range.events) {
-      if (watcher.reaches(event.change()) && !add(event, delivery)) {
-        lag(delivery, event.revision(), event.change().sub());
+      if (watcher.reaches(event.change()) && (range.oversized || !add(event, delivery))) {
+        lag(range, delivery, event.revision(), event.change().sub());
         return;
       }
     }
     if (!delivery.finish(revision)) {
-      lag(delivery, revision, 0);
+      lag(range, delivery, revision, 0);
     }
   }
 
@@ -122,7 +129,9 @@ final class Dispatch {
         && delivery.add(event);
   }
 
-  private void lag(Delivery delivery, long revision, int sub) {
+  private void lag(RangeEvents range, Delivery delivery, long revision, int sub) {
+    // The other watches of the range would collect the same events, only to be refused too.
+    range.oversized |= delivery.refused() && delivery.watcher().stream.awaitsOversizedRoom();
     delivery.leaveAt(revision, sub);
     if (!delivery.watcher().closed) {
       watches.unsync(delivery.watcher());

@@ -235,8 +235,14 @@ public final class WatchStream implements AutoCloseable {
   boolean takes(Watcher watcher) {
     return !blocked
         && (amid == null || amid == watcher)
-        && (sink.held() < 0
-            || (watches.room.fits(() -> held) && (!oversized || watches.room.fitsOversized())));
+        && (sink.held() < 0 || (watches.room.fits(() -> held) && !awaitsOversizedRoom()));
+  }
+
+  /**
+   * Returns whether the next response is oversized, and finds no room. Called with the lock held.
+   */
+  boolean awaitsOversizedRoom() {
+    return oversized && !watches.room.fitsOversized();
   }
 
   /**

@@ -6,15 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import com.sun.management.ThreadMXBean;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.mvccpb.Event;
+import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.sim.SimStoreDirectory;
 import dev.kelvin.store.Change;
 import dev.kelvin.store.Feed;
 import dev.kelvin.store.Reader;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.StoreConfig;
+import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -405,6 +408,48 @@ class LargeRevisionTest {
       assertTrue(others.dispatch());
       assertEquals(0, others.lagging());
       assertEquals(List.of(), filtering.events);
+    }
+  }
+
+  @Test
+  void watchesOfFutureRevisionsDoNotMakeOthersLag() {
+    try (var others = new Watches(store, SHORT_LISTS)) {
+      var early = new Client(others);
+      for (int i = 0; i < 5000; i++) {
+        early.watch(1_000_000);
+      }
+      long revision = deleteAtOnce(15);
+      others.changed(changes(), revision);
+      assertTrue(others.dispatch());
+      assertEquals(0, others.lagging());
+      assertEquals(List.of(), early.events);
+    }
+  }
+
+  /** Collecting the events for each stream, only to refuse them, would take 140 million steps. */
+  @Test
+  void aLargeResponseIsNotBuiltForEachStreamThatHasToWait() {
+    int keys = 14_000;
+    var limits = new WatchLimits(16 << 20, 16 << 10, 1 << 20, 16 << 20, 32 << 20, 1 << 30);
+    try (var others = new Watches(store, limits)) {
+      var clients = IntStream.range(0, 10_000).mapToObj(_ -> new Client(others)).toList();
+      for (var client : clients) {
+        client.stream.create(new WatchRequest(0, ALL, ALL, 0, false, false, false, false, 4 << 20));
+      }
+      var deletions = new ArrayList<Change>();
+      for (int i = 0; i < keys; i++) {
+        var kv = KeyValue.newBuilder().setKey(ByteString.copyFromUtf8("key" + i)).setModRevision(2);
+        deletions.add(new Change(kv.build(), true, i, 1, i));
+      }
+      others.changed(deletions, 2);
+      var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+      long before = threads.getCurrentThreadAllocatedBytes();
+      assertTrue(others.dispatch());
+      long bytes = threads.getCurrentThreadAllocatedBytes() - before;
+      assertTrue(bytes < 100 << 20, bytes + " bytes were allocated while all watches waited");
+      long served = clients.stream().filter(client -> client.events.size() == keys).count();
+      assertTrue(served > 0);
+      assertEquals(clients.size() - served, others.lagging());
     }
   }
 
