@@ -285,8 +285,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /** Returns whether the oldest request has its final answer. A stale answer is taken back. */
   private boolean settleOldest() {
     var oldest = underWay.peek();
-    if (oldest != null && oldest.answered() && keys.stale(oldest)) {
-      reads.takeBack(oldest.key());
+    if (oldest != null && keys.stale(oldest)) {
+      // Together they share a barrier. One at a time, each would make the next of its key stale.
+      reads.takeBack(read -> oldest.key().equals(read.key()) || keys.stale(read));
     }
     return oldest != null && oldest.answered();
   }

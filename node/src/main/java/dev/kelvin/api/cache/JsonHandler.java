@@ -120,7 +120,9 @@ final class JsonHandler extends JsonOperation {
   }
 
   private void found(RangeResponse found) {
-    if (!hold(found, ESCAPED)) {
+    boolean sendable =
+        found.getKvsCount() > 0 && (request.base64() || found.getKvs(0).getValue().isValidUtf8());
+    if (!hold(found, sendable ? ESCAPED : 0)) {
       return;
     }
     long revision = found.getHeader().getRevision();
@@ -131,29 +133,26 @@ final class JsonHandler extends JsonOperation {
             json.writeNumberField("revision", revision);
             json.writeBooleanField("found", false);
           });
-      return;
-    }
-    value(revision, found.getKvs(0));
-  }
-
-  private void value(long revision, KeyValue kv) {
-    var value = kv.getValue();
-    if (!request.base64() && !value.isValidUtf8()) {
+    } else if (sendable) {
+      value(revision, found.getKvs(0));
+    } else {
       refuse(
           "failed_precondition",
           "the value is not UTF-8: ask with \"encoding\":\"base64\"",
           json -> {});
-    } else {
-      boolean base64 = request.base64();
-      answer(
-          TcpServerMeter.Result.OK,
-          json -> {
-            json.writeNumberField("revision", revision);
-            json.writeBooleanField("found", true);
-            json.writeStringField("value", text(value, base64));
-            json.writeNumberField("mod_revision", kv.getModRevision());
-          });
     }
+  }
+
+  private void value(long revision, KeyValue kv) {
+    boolean base64 = request.base64();
+    answer(
+        TcpServerMeter.Result.OK,
+        json -> {
+          json.writeNumberField("revision", revision);
+          json.writeBooleanField("found", true);
+          json.writeStringField("value", text(kv.getValue(), base64));
+          json.writeNumberField("mod_revision", kv.getModRevision());
+        });
   }
 
   private static String text(ByteString value, boolean base64) {

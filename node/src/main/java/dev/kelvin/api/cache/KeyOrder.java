@@ -50,11 +50,11 @@ final class KeyOrder {
     }
   }
 
-  /** Whether the oldest operation of the connection, which is answered, must read again. */
-  boolean stale(Operation oldest) {
-    return oldest.overlapping()
-        && oldest.revision() > 0
-        && oldest.revision() < uses.get(oldest.key()).revision;
+  /** Whether a read has a result that is older than the final one of an earlier read. */
+  boolean stale(Operation read) {
+    return read.overlapping()
+        && read.revision() > 0
+        && read.revision() < uses.get(read.key()).revision;
   }
 
   void written(Operation operation) {

@@ -1,7 +1,7 @@
 package dev.kelvin.api.cache;
 
-import com.google.protobuf.ByteString;
 import java.util.Queue;
+import java.util.function.Predicate;
 
 /**
  * Limits the memory that the values for one connection take, from their reads until they are
@@ -66,13 +66,10 @@ final class ReadWindow {
     unwrittenBytes -= operation.valueBytes();
   }
 
-  /**
-   * Postpones all reads of a key that have a result. If they were repeated one at a time, each
-   * would make the next one stale.
-   */
-  void takeBack(ByteString key) {
+  /** Postpones the chosen ones among the reads that have a result. */
+  void takeBack(Predicate<Operation> chosen) {
     for (var read : underWay) {
-      if (read.revision() > 0 && key.equals(read.key())) {
+      if (read.revision() > 0 && chosen.test(read)) {
         unwrittenBytes -= read.valueBytes();
         postponed++;
         read.takeBack();

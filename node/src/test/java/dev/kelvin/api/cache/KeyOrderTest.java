@@ -64,6 +64,19 @@ class KeyOrderTest {
   }
 
   @Test
+  void staleReadsOfDifferentKeysAreRepeatedTogether() {
+    try (var line = Line.cache(MEMORY).store("k", "old").store("other", "same")) {
+      var gets = join(get("k"), get("other"));
+      var values = join(found("new"), found("same"));
+      overtake(line, gets, gets);
+      line.replica.holdBack = true;
+      assertArrayEquals(values, line.answers());
+      line.replica.release();
+      assertArrayEquals(values, line.answers());
+    }
+  }
+
+  @Test
   void aRepeatedReadThatFailsSendsNoValue() {
     try (var line = Line.cache(MEMORY).store("k", "old")) {
       overtake(line, get("k"), get("k"));
