@@ -44,11 +44,13 @@ final class LockWaiter {
   record Place(ByteString key, long lease, long created, long entered, long revision) {}
 
   private final LockWaiters claims;
+  private final SharedLockKeys keys;
   private final RequestHandler requests;
   private final Exchange exchange;
   private final Terms terms;
   private final Consumer<Place> won;
   private final Caller caller;
+  private final Runnable retry = this::joinSoon;
   private long lease;
   private ByteString key;
 
@@ -58,11 +60,14 @@ final class LockWaiter {
   /** Revision of the store when the caller entered the queue; 0 before. */
   private long entered;
 
-  /**
-   * Whether this call created the key or has waited with it. Only such a call deletes the key when
-   * it gives up.
-   */
-  private boolean mine;
+  /** Whether the call counts for its key in {@link #keys}. */
+  private boolean joined;
+
+  /** Whether the request that puts the key is unanswered. */
+  private boolean entering;
+
+  /** Whether the caller keeps its place in the queue after this call. */
+  private boolean stays;
 
   private boolean waited;
   private boolean over;
@@ -70,11 +75,13 @@ final class LockWaiter {
 
   LockWaiter(
       LockWaiters claims,
+      SharedLockKeys keys,
       RequestHandler requests,
       Exchange exchange,
       Terms terms,
       Consumer<Place> won) {
     this.claims = claims;
+    this.keys = keys;
     this.requests = requests;
     this.exchange = exchange;
     this.terms = terms;
@@ -91,23 +98,42 @@ final class LockWaiter {
     key = LockKeys.key(terms.name, lease);
     if (!over) {
       // Whoever may not read the queue must not leave a key in it.
-      requests.require(
-          LockKeys.first(terms.name),
-          step(RangeResponse.class, _ -> {}),
-          () -> txn(LockKeys.enter(key, terms.value, lease), this::entered));
+      requests.require(LockKeys.first(terms.name), step(RangeResponse.class, _ -> {}), this::join);
+    }
+  }
+
+  private void join() {
+    if (!over && keys.join(key, retry)) {
+      joined = true;
+      entering = true;
+      txn(LockKeys.enter(key, terms.value, lease), this::entered, this::notEntered);
+    }
+  }
+
+  private void joinSoon() {
+    exchange.executor().execute(this::join);
+  }
+
+  private void notEntered(ApiError error) {
+    entering = false;
+    if (over) {
+      leave();
+    } else {
+      fail(error);
     }
   }
 
   private void entered(TxnResponse response) {
+    entering = false;
     entered = response.getHeader().getRevision();
-    mine = response.getSucceeded();
-    if (mine) {
+    if (response.getSucceeded()) {
       created = entered;
+      keys.own(key, created);
     } else {
       var there = response.getResponses(0).getResponseRange().getKvs(0);
       created = there.getCreateRevision();
       if (!over && terms.campaign && !there.getValue().equals(terms.value)) {
-        txn(LockKeys.update(key, created, terms.value, lease), this::updated);
+        txn(LockKeys.update(key, created, terms.value, lease), this::updated, this::fail);
         return;
       }
     }
@@ -120,10 +146,13 @@ final class LockWaiter {
   }
 
   private void updated(TxnResponse response) {
-    if (!response.getSucceeded()) {
-      refuse(terms.lost);
-    } else if (!over) {
+    if (over) {
+      return;
+    }
+    if (response.getSucceeded()) {
       look();
+    } else {
+      lose();
     }
   }
 
@@ -150,8 +179,12 @@ final class LockWaiter {
       return;
     }
     if (own.getKvsList().stream().mapToLong(KeyValue::getCreateRevision).noneMatch(this::own)) {
-      refuse(terms.lost);
+      lose();
     } else if (before.getKvsCount() == 0) {
+      // A caller that has just given up gets no answer, and must not keep the lock.
+      if (!exchange.gone()) {
+        keys.settle(key, created);
+      }
       finish();
       long seen = waited ? own.getHeader().getRevision() : entered;
       won.accept(new Place(key, lease, created, entered, seen));
@@ -168,11 +201,8 @@ final class LockWaiter {
   }
 
   private void await(ByteString before, long beforeFrom, long ownFrom) {
-    if (!waited) {
-      claims.count(ownKey(), 1);
-    }
     waited = true;
-    mine = true;
+    keys.own(key, created);
     var opened = claims.open(new WatchSignal(() -> exchange.executor().execute(this::woken)));
     if (opened.isEmpty()) {
       fail(ApiError.STOPPED);
@@ -181,10 +211,6 @@ final class LockWaiter {
     watching = opened.get();
     watching.create(deletions(before, beforeFrom));
     watching.create(deletions(key, ownFrom));
-  }
-
-  private LockWaiters.Key ownKey() {
-    return new LockWaiters.Key(key, created);
   }
 
   private static WatchRequest deletions(ByteString key, long from) {
@@ -213,16 +239,18 @@ final class LockWaiter {
     }
   }
 
-  private void finish() {
-    if (waited && !over) {
-      claims.count(ownKey(), -1);
-    }
+  /** Ends the call, also when the caller gave up. */
+  void finish() {
     over = true;
     closeWatch();
     claims.remove(this);
+    if (!joined) {
+      keys.withdraw(key, retry);
+    } else if (!entering) {
+      leave();
+    }
   }
 
-  /** Ends the call with an error. Does not delete the key. */
   private void refuse(ApiError error) {
     if (!over) {
       finish();
@@ -230,19 +258,17 @@ final class LockWaiter {
     }
   }
 
-  private void fail(ApiError error) {
-    if (!over) {
-      refuse(error);
-      if (!terms.campaign) {
-        leave();
-      }
-    }
+  /** Ends the call because its key was deleted. */
+  private void lose() {
+    keys.settle(key, created);
+    refuse(terms.lost);
   }
 
-  /** Called when the caller gave up, perhaps when it was first already but had not been told. */
-  void abandon() {
-    finish();
-    leave();
+  private void fail(ApiError error) {
+    if (!over) {
+      stays = terms.campaign;
+      refuse(error);
+    }
   }
 
   /** Ends the call because this node stops. The key stays in the queue. Any thread. */
@@ -251,22 +277,23 @@ final class LockWaiter {
   }
 
   /**
-   * Deletes the caller's key if it belongs to this call, and no other call waits with it here. Does
-   * nothing when this node stops: the caller then keeps its place and can go on waiting at another
-   * node. A key that cannot be deleted now is deleted with its lease.
+   * Deletes the caller's key if {@link SharedLockKeys} says so, but not when this node stops: the
+   * caller then keeps its place and can go on waiting at another node. A key that cannot be deleted
+   * now is deleted with its lease.
    */
   private void leave() {
-    if (mine && !claims.stopping() && !claims.waitsWith(ownKey())) {
-      var request = LockKeys.leave(key, created);
-      requests.txn(
-          request,
-          request.toByteArray(),
-          new InnerExchange<>(exchange.executor(), caller, TxnResponse.class, _ -> {}, _ -> {}));
+    joined = false;
+    long owned = keys.part(key, stays || claims.stopping());
+    if (owned != 0) {
+      txn(LockKeys.leave(key, owned), _ -> keys.deleted(key), _ -> keys.deleted(key));
     }
   }
 
-  private void txn(TxnRequest request, Consumer<TxnResponse> next) {
-    requests.txn(request, request.toByteArray(), step(TxnResponse.class, next));
+  private void txn(TxnRequest request, Consumer<TxnResponse> next, Consumer<ApiError> refused) {
+    requests.txn(
+        request,
+        request.toByteArray(),
+        new InnerExchange<>(exchange.executor(), caller, TxnResponse.class, next, refused));
   }
 
   private void range(RangeRequest request, Consumer<RangeResponse> next) {

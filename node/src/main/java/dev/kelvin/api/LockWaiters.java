@@ -1,6 +1,5 @@
 package dev.kelvin.api;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.LeaseGrantRequest;
@@ -10,7 +9,6 @@ import dev.kelvin.runtime.Node;
 import dev.kelvin.store.Outcome;
 import dev.kelvin.watch.WatchSink;
 import dev.kelvin.watch.WatchStream;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,12 +35,7 @@ public final class LockWaiters {
   /** Bounded by the number of calls that the connections can have in progress. */
   private final Set<LockWaiter> waiting = ConcurrentHashMap.newKeySet();
 
-  /** A key in a queue. One that was deleted and created again is another. */
-  record Key(ByteString name, long created) {}
-
-  /** The number of callers that wait with each key. Callers with the same lease share a key. */
-  private final Map<Key, Integer> keys = new ConcurrentHashMap<>();
-
+  private final SharedLockKeys keys = new SharedLockKeys();
   private volatile boolean stopping;
 
   /**
@@ -73,9 +66,9 @@ public final class LockWaiters {
 
   /** Enters a queue, and calls back when the caller is first. */
   void claim(Exchange exchange, LockWaiter.Terms terms, Consumer<LockWaiter.Place> won) {
-    var claim = new LockWaiter(this, requests, exchange, terms, won);
+    var claim = new LockWaiter(this, keys, requests, exchange, terms, won);
     waiting.add(claim);
-    exchange.whenAbandoned(claim::abandon);
+    exchange.whenAbandoned(claim::finish);
     claim.begin();
   }
 
@@ -125,16 +118,6 @@ public final class LockWaiters {
 
   void remove(LockWaiter claim) {
     waiting.remove(claim);
-  }
-
-  /** Called when a caller begins (1) or ceases (-1) to wait with a key. */
-  void count(Key key, int change) {
-    keys.merge(key, change, (before, more) -> before + more == 0 ? null : before + more);
-  }
-
-  /** Whether a caller waits with a key. */
-  boolean waitsWith(Key key) {
-    return keys.containsKey(key);
   }
 
   /** Whether this node stops. Callers then keep their places in the queues. */

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 
 /** A replica without a log. Every proposal is applied at once, unless a test wants otherwise. */
 public final class FakeReplica implements Replica {
@@ -26,6 +27,9 @@ public final class FakeReplica implements Replica {
   /** Whether proposals and barriers wait for {@link #release}. */
   public volatile boolean holdBack;
 
+  /** Applies the proposals. */
+  volatile BiFunction<CommandKind, byte[], Outcome> store;
+
   /** Of the last proposal. */
   public volatile byte[] lastPayload;
 
@@ -38,11 +42,10 @@ public final class FakeReplica implements Replica {
   /** Number of barriers so far. */
   public volatile int barriers;
 
-  private final FakeStore store;
   private final Deque<Runnable> heldBack = new ConcurrentLinkedDeque<>();
 
   FakeReplica(FakeStore store) {
-    this.store = store;
+    this.store = store::apply;
   }
 
   @Override
@@ -98,6 +101,15 @@ public final class FakeReplica implements Replica {
         next.run();
       }
     }
+  }
+
+  /** Answers the oldest of what was held back. Returns false if there is nothing. */
+  boolean releaseOldest() {
+    var oldest = heldBack.pollFirst();
+    if (oldest != null) {
+      oldest.run();
+    }
+    return oldest != null;
   }
 
   @Override

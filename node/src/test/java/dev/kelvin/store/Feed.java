@@ -121,7 +121,13 @@ public final class Feed implements StateMachine.Listener {
     return entries;
   }
 
-  Outcome run(MessageLite request) {
+  public Outcome run(CommandKind kind, byte[] payload) {
+    long request = add(kind, payload);
+    apply();
+    return outcomes.get(request);
+  }
+
+  public Outcome run(MessageLite request) {
     long request1 = add(request);
     apply();
     return outcomes.get(request1);
