@@ -116,11 +116,8 @@ final class LockWaiter {
 
   private void notEntered(ApiError error) {
     entering = false;
-    if (over) {
-      leave();
-    } else {
-      fail(error);
-    }
+    fail(error);
+    finish();
   }
 
   private void entered(TxnResponse response) {
@@ -266,7 +263,7 @@ final class LockWaiter {
 
   private void fail(ApiError error) {
     if (!over) {
-      stays = terms.campaign;
+      stays = terms.campaign && created != 0;
       refuse(error);
     }
   }

@@ -10,6 +10,7 @@ import dev.kelvin.login.Caller;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
+import dev.kelvin.proto.v3electionpb.CampaignRequest;
 import dev.kelvin.proto.v3lockpb.LockRequest;
 import dev.kelvin.replica.Replica.Failure;
 import dev.kelvin.sim.SimStoreDirectory;
@@ -27,8 +28,13 @@ import java.util.concurrent.Executor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A client gives up its call for a lock while commits stall, and calls again. */
+/** A client gives up its call for a lock or an election while commits stall, and calls again. */
+@ParameterizedClass
+@ValueSource(booleans = {false, true})
 class LockRetryTest {
   private static final ByteString NAME = Feed.bytes("lock");
   private static final long LEASE = 7;
@@ -38,15 +44,15 @@ class LockRetryTest {
   private final FakeNode node = new FakeNode();
   private final ReadPool pool = new ReadPool(1, 16);
   private final RequestHandler requests = Handlers.of(node, new Limits(1 << 20, 8), pool);
-  private final LockRequests locks =
-      new LockRequests(
-          new LockWaiters(
-              node,
-              requests,
-              new LeaseRequests(node, requests, Duration.ofSeconds(1)),
-              revision -> ResponseHeader.newBuilder().setRevision(revision).build()),
-          requests);
+  private final LockWaiters waiters =
+      new LockWaiters(
+          node,
+          requests,
+          new LeaseRequests(node, requests, Duration.ofSeconds(1)),
+          revision -> ResponseHeader.newBuilder().setRevision(revision).build());
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+
+  @Parameter boolean campaign;
 
   private final class Call implements Exchange {
     private Runnable abandoned;
@@ -55,7 +61,13 @@ class LockRetryTest {
     private ApiError error;
 
     Call() throws InterruptedException {
-      locks.lock(LockRequest.newBuilder().setName(NAME).setLease(LEASE).build(), this);
+      if (campaign) {
+        new ElectionRequests(waiters, requests)
+            .campaign(CampaignRequest.newBuilder().setName(NAME).setLease(LEASE).build(), this);
+      } else {
+        new LockRequests(waiters, requests)
+            .lock(LockRequest.newBuilder().setName(NAME).setLease(LEASE).build(), this);
+      }
       runDue();
     }
 
