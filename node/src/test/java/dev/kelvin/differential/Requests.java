@@ -31,6 +31,13 @@ final class Requests {
         .build();
   }
 
+  /** Is refused for its empty range, after all earlier requests of its stream were taken. */
+  static WatchRequest watchNothing() {
+    return WatchRequest.newBuilder()
+        .setCreateRequest(WatchCreateRequest.newBuilder().setKey(FENCE).setRangeEnd(FENCE))
+        .build();
+  }
+
   static WatchRequest progress() {
     return WatchRequest.newBuilder()
         .setProgressRequest(WatchProgressRequest.getDefaultInstance())

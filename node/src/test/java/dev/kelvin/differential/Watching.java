@@ -73,6 +73,8 @@ final class Watching {
         // Where it is to be answered, it was while all was compared. Here nobody must answer.
         if (stream.lingering.isEmpty() && waits(stream, now)) {
           stream.send(request);
+          // A server that took the request only after the next write might answer it rightly.
+          create(stream, Requests.watchNothing(), now);
         }
       }
       case REQUESTUNION_NOT_SET -> stream.send(request);
