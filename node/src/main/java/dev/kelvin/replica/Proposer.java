@@ -70,6 +70,11 @@ final class Proposer {
     }
   }
 
+  /** Whether {@link #dispatch} has something to do. */
+  boolean due() {
+    return !fresh.isEmpty();
+  }
+
   void dispatch(CallbackBatch answers) {
     if (fresh.isEmpty()) {
       return;
@@ -156,7 +161,13 @@ final class Proposer {
         switch (reason) {
           case OVERLOADED -> fail(pending, Failure.TOO_MANY_REQUESTS, answers);
           case NO_SPACE -> fail(pending, Failure.NO_SPACE, answers);
-          case NOT_LEADER, CHANGE_PENDING -> hold(pending);
+          case NOT_LEADER, CHANGE_PENDING -> {
+            if (term < raft.term()) {
+              fresh.add(pending);
+            } else {
+              hold(pending);
+            }
+          }
         }
       }
     }

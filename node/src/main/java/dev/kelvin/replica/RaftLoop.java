@@ -160,6 +160,8 @@ final class RaftLoop {
       mailbox.appliedAwaited = awaited;
     }
     return !mailbox.isEmptyButForProposals()
+        || reads.due(raft)
+        || proposer.due()
         || (!gather && !(mailbox.proposals.isEmpty() && forwards.isEmpty()));
   }
 
@@ -239,7 +241,10 @@ final class RaftLoop {
    * tick would take most of the CPU of an idle cluster.
    */
   private void planRest() {
-    if (raft.leader() != 0 && applied == raft.lastIndex() && !logLoop.busy()) {
+    if (raft.leader() != 0
+        && applied == raft.lastIndex()
+        && !logLoop.busy()
+        && !reads.canAsk(raft)) {
       // No tick may come soon to show what this step has changed.
       status = raft.status();
       awaitedTicks = Math.min(raft.ticksUntilDue(), PATROL_TICKS - (int) (now % PATROL_TICKS));

@@ -37,6 +37,9 @@ final class Reads {
   private List<Read> waiting = new ArrayList<>();
   private long nextContext;
 
+  /** Whether the last answer had no index. To ask again at once would most likely fail, too. */
+  private boolean refused;
+
   /**
    * @param firstContext number of the first request for a read index. It is random at each start,
    *     so that no number is used twice.
@@ -65,9 +68,19 @@ final class Reads {
     waiting.add(read);
   }
 
+  /** Whether {@link #ask} would make a request. */
+  boolean canAsk(Raft raft) {
+    return !waiting.isEmpty() && asked.size() < MAX_ASKED && raft.leader() != 0;
+  }
+
+  /** Whether that request should not wait for the next tick. */
+  boolean due(Raft raft) {
+    return !refused && canAsk(raft);
+  }
+
   /** Asks the core for a read index for all waiting reads. */
   void ask(Raft raft) {
-    if (waiting.isEmpty() || asked.size() >= MAX_ASKED || raft.leader() == 0) {
+    if (!canAsk(raft)) {
       return;
     }
     long context = nextContext++;
@@ -81,7 +94,8 @@ final class Reads {
     if (reads == null) {
       return;
     }
-    if (state.index() < 0) {
+    refused = state.index() < 0;
+    if (refused) {
       meter.readIndexesFailed.increment();
       // The request can be repeated at any time, because a read changes nothing.
       waiting.addAll(reads);

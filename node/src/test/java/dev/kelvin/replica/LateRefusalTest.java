@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A follower restarts while a slow leader still has a proposal of its earlier process. */
+/** A slow leader refuses a proposal after the follower has restarted, or follows another leader. */
 class LateRefusalTest implements Replica.Completion {
   private final SimulatedMember follower = new SimulatedMember();
   private final List<Forward> forwards = new ArrayList<>();
@@ -69,6 +69,17 @@ class LateRefusalTest implements Replica.Completion {
     assertEquals(List.of(), failures);
     refuse(restarted, forwards.get(1), Reason.OVERLOADED);
     assertEquals(List.of(Failure.TOO_MANY_REQUESTS), failures);
+  }
+
+  @Test
+  void aWriteThatAnEarlierLeaderRefusesGoesToTheNewOneAtOnce() {
+    var replica = startAndPropose();
+    replica.receive(new PeerMessage.Consensus(new AppendRequest(3, 1, 2, 0, 0, 0, List.of())));
+    replica.raftStep();
+    replica.receive(
+        new ForwardRefused(LEADER, 1, 1, Reason.NOT_LEADER, forwards.getFirst().requests()));
+    replica.raftStep();
+    assertEquals(List.of(LEADER, 3L), forwards.stream().map(Forward::to).toList());
   }
 
   @Test
