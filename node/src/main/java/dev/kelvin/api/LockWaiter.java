@@ -282,8 +282,27 @@ final class LockWaiter {
     joined = false;
     long owned = keys.part(key, stays || claims.stopping());
     if (owned != 0) {
-      txn(LockKeys.leave(key, owned), _ -> keys.deleted(key), _ -> keys.deleted(key));
+      delete(LockKeys.leave(key, owned), false);
     }
+  }
+
+  /**
+   * A deletion that has timed out can take effect at any later time, also after another call has
+   * won with the key. So it is repeated until the cluster answers.
+   *
+   * @param again whether an earlier attempt has timed out
+   */
+  private void delete(TxnRequest deletion, boolean again) {
+    txn(
+        deletion,
+        _ -> keys.deleted(key),
+        error -> {
+          if (error.equals(ApiError.TIMEOUT) || again && error.equals(ApiError.NO_LEADER)) {
+            delete(deletion, true);
+          } else {
+            keys.deleted(key);
+          }
+        });
   }
 
   private void txn(TxnRequest request, Consumer<TxnResponse> next, Consumer<ApiError> refused) {

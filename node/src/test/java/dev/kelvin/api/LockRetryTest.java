@@ -15,12 +15,14 @@ import dev.kelvin.proto.v3lockpb.LockRequest;
 import dev.kelvin.replica.Replica.Failure;
 import dev.kelvin.sim.SimStoreDirectory;
 import dev.kelvin.store.Change;
+import dev.kelvin.store.CommandKind;
 import dev.kelvin.store.Feed;
 import dev.kelvin.store.Outcome;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.StoreConfig;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -238,5 +240,22 @@ class LockRetryTest {
     call.giveUp();
     commitAll();
     assertFalse(locked());
+  }
+
+  @Test
+  void theSecondCallKeepsTheLockIfADeletionThatTimedOutArrivesLate() throws Exception {
+    new Call().giveUp();
+    commitOne();
+    var deletion = node.replica.lastPayload;
+    var again = new Call();
+    for (var failure : List.of(Failure.TIMEOUT, Failure.NO_LEADER)) {
+      node.replica.failure = failure;
+      commitOne();
+    }
+    node.replica.failure = null;
+    commitAll();
+    assertTrue(again.won);
+    feed.run(CommandKind.TXN, deletion);
+    assertTrue(locked());
   }
 }
