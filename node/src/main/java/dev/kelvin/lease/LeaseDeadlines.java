@@ -146,12 +146,22 @@ final class LeaseDeadlines {
   }
 
   /** Orders leases by the time at which they expire if none is renewed. Unknown ones come last. */
-  Comparator<Lease> order() {
-    return Comparator.<Lease>comparingLong(
-            lease -> held.containsKey(lease.id()) ? held.get(lease.id()).deadline : Long.MAX_VALUE)
-        .thenComparingLong(
-            lease -> held.containsKey(lease.id()) ? held.get(lease.id()).turn : Long.MAX_VALUE)
-        .thenComparingLong(Lease::id);
+  List<Lease> inOrder(List<Lease> leases) {
+    record Place(long deadline, long turn, Lease lease) {}
+    return leases.stream()
+        .map(
+            lease -> {
+              var known = held.get(lease.id());
+              return known == null
+                  ? new Place(Long.MAX_VALUE, 0, lease)
+                  : new Place(known.deadline, known.turn, lease);
+            })
+        .sorted(
+            Comparator.comparingLong(Place::deadline)
+                .thenComparingLong(Place::turn)
+                .thenComparingLong(place -> place.lease.id()))
+        .map(Place::lease)
+        .toList();
   }
 
   void changed(LeaseChange change, long now) {

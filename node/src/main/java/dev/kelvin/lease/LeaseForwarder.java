@@ -55,6 +55,9 @@ public final class LeaseForwarder implements LeaseTimes {
 
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
+  /** Lists of leases to sort. Each has a task of its own, so that renewals get in between. */
+  private final ArrayDeque<Runnable> lists = new ArrayDeque<>();
+
   /** The queries of the call in progress; empty if there is none. */
   private List<Waiting> asking = List.of();
 
@@ -102,9 +105,23 @@ public final class LeaseForwarder implements LeaseTimes {
   public void inOrder(List<Lease> leases, Executor asker, Consumer<List<Lease>> answer) {
     executor.execute(
         () -> {
-          var ordered = lessor.inOrder(leases);
-          hand(asker, () -> answer.accept(ordered));
+          lists.add(
+              () -> {
+                var ordered = lessor.inOrder(leases);
+                hand(asker, () -> answer.accept(ordered));
+              });
+          if (lists.size() == 1) {
+            executor.execute(this::sortNext);
+          }
         });
+  }
+
+  private void sortNext() {
+    var list = lists.remove();
+    if (!lists.isEmpty()) {
+      executor.execute(this::sortNext);
+    }
+    list.run();
   }
 
   /**

@@ -58,6 +58,12 @@ public final class Lessor implements LeaseListener {
 
   private static final long RETRY_MILLIS = 1000;
 
+  /**
+   * A shorter time between two steps is no pause of the process, however short the election timeout
+   * is.
+   */
+  private static final long MIN_PAUSE_MILLIS = 4 * LeaseForwarder.PERIOD;
+
   /** Receives the answers to queries. */
   public interface Answer {
     /** Called with the answers in the order of the queries. */
@@ -100,8 +106,14 @@ public final class Lessor implements LeaseListener {
   private int asking;
 
   /**
-   * Whether such a request has waited since the last one was answered. {@link #unansweredFor} says
-   * for how many milliseconds.
+   * The number of calls whose renewals wait for a log entry. The next renewals of their nodes wait
+   * for them.
+   */
+  private int resetting;
+
+  /**
+   * Whether such a request or call has waited since the last one was answered. {@link
+   * #unansweredFor} says for how many milliseconds.
    */
   private boolean unanswered;
 
@@ -162,7 +174,8 @@ public final class Lessor implements LeaseListener {
     }
     hear();
     // An unanswered request is repeated. Leases do not age until there is an answer.
-    boolean due = deadlines == null || (unanswered && asking == 0) || deadlines.anyDue(time);
+    boolean due =
+        deadlines == null || (unanswered && asking + resetting == 0) || deadlines.anyDue(time);
     if (due && !confirming) {
       confirming = true;
       confirm(
@@ -180,8 +193,8 @@ public final class Lessor implements LeaseListener {
   /**
    * Returns the time of the leases' clock, in milliseconds. The clock leaves out periods longer
    * than an election timeout in which clients got no answer. In such a period, this process or its
-   * machine was paused, or this node got no linearizable read index, because its disk hung or the
-   * other members did not answer.
+   * machine was paused, or this node got no linearizable read index or no log entry for a renewal,
+   * because its disk hung or the other members did not answer.
    *
    * <p>How long a request waits is known only when it is answered. So the clock stands still as
    * soon as a request waits. When there is an answer, the clock moves on by the time that the
@@ -193,7 +206,7 @@ public final class Lessor implements LeaseListener {
     // If the monotonic clock went back, leases would live longer than they were granted for.
     assert passed >= 0 : "the clock went back by " + -passed + " ms";
     lastLook = now;
-    if (passed <= extension) {
+    if (passed <= Math.max(extension, MIN_PAUSE_MILLIS)) {
       if (unanswered) {
         unansweredFor += passed;
       } else {
@@ -203,12 +216,20 @@ public final class Lessor implements LeaseListener {
     return aged;
   }
 
-  /** Called when a linearizable read index was reached. */
+  /**
+   * Returns the time to which the clock can move at once when a waiting request is answered. A
+   * lease that is granted or renewed now counts from there.
+   */
+  private long latestTime() {
+    return time() + Math.min(unansweredFor, extension);
+  }
+
+  /** Called when a request has got its read index or its log entry. */
   private void answered() {
     time();
     aged += Math.min(unansweredFor, extension);
     unansweredFor = 0;
-    unanswered = asking > 0;
+    unanswered = asking + resetting > 0;
   }
 
   /** Answers queries. The answer is given on the executor, and there always is one. */
@@ -226,7 +247,7 @@ public final class Lessor implements LeaseListener {
       return leases.stream().sorted(Comparator.comparingLong(Lease::id)).toList();
     }
     hear();
-    return leases.stream().sorted(deadlines.order()).toList();
+    return deadlines.inOrder(leases);
   }
 
   /**
@@ -269,13 +290,15 @@ public final class Lessor implements LeaseListener {
               otherwise.run();
               return;
             }
-            answered();
+            if (resetting == 0) {
+              answered();
+            }
             if (deadlines == null) {
               // The order matters. Each change from now on is in the queue, in the store, or in
               // both.
               changes.clear();
               listening = true;
-              deadlines = new LeaseDeadlines(reader.leases(), time(), extension);
+              deadlines = new LeaseDeadlines(reader.leases(), latestTime(), extension);
             }
             hear();
             then.accept(asked);
@@ -291,9 +314,7 @@ public final class Lessor implements LeaseListener {
 
   private void hear() {
     if (deadlines != null) {
-      // When a waiting request is answered, the clock can move on by this much at once. A lease
-      // that was granted just now must not lose that time.
-      long now = time() + Math.min(unansweredFor, extension);
+      long now = latestTime();
       for (var change = changes.poll(); change != null; change = changes.poll()) {
         deadlines.changed(change, now);
       }
@@ -349,7 +370,7 @@ public final class Lessor implements LeaseListener {
   }
 
   private void answer(long confirmed, List<LeaseQuery> asked, Answer answer) {
-    long now = time();
+    long now = latestTime();
     var held = deadlines;
     var resets = new ArrayList<LeaseDeadlines.Held>();
     for (var ask : asked) {
@@ -367,14 +388,18 @@ public final class Lessor implements LeaseListener {
       answer.done(times(asked));
       return;
     }
+    resetting++;
+    unanswered = true;
     // Otherwise, the next leader would give these leases only the time in the last checkpoint.
     checkpoint(
         confirmed,
         resets.stream().map(lease -> new Remaining(lease.id, 0)).toList(),
         result -> {
+          resetting--;
           boolean success = result == Result.DONE;
           resets.forEach(lease -> held.resetEnds(lease, success));
           if (success && leads() == confirmed && deadlines == held) {
+            answered();
             answer.done(times(asked));
           } else {
             answer.unknown();
@@ -383,7 +408,7 @@ public final class Lessor implements LeaseListener {
   }
 
   private List<LeaseQuery.Times> times(List<LeaseQuery> asked) {
-    long now = time();
+    long now = latestTime();
     return asked.stream().map(ask -> times(ask, deadlines.get(ask.lease()), now)).toList();
   }
 

@@ -1,6 +1,7 @@
 package dev.kelvin.lease;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.kelvin.lease.LeaseQuery.Times;
@@ -100,5 +101,59 @@ class LeaseCheckpointTest extends LessorFixture {
     var reset = new LeaseCommand.Checkpoint(2, whole);
     apply(new Proposal(CommandKind.LEASE_CHECKPOINT, reset.encode(), null, null));
     assertEquals(new Times(3600, 3600), look(LEASE));
+  }
+
+  /** Time passes in which leadership is confirmed, but nothing is committed. */
+  private void stall(long millis) {
+    for (long end = clock + millis; clock < end; ) {
+      clock += 50;
+      lessor.step();
+      confirm();
+    }
+  }
+
+  /** Returns when a renewal waits for a log entry, and the next ones of its node wait for it. */
+  private void renewCheckpointedLease() {
+    become(1);
+    grant(LEASE, 3600);
+    pass(301_000);
+    grant(8, 5);
+    ask(new LeaseQuery(LEASE, true));
+    confirm();
+  }
+
+  @Test
+  void aLeaseAgesByAtMostAnElectionTimeoutWhileARenewalWaitsForTheLog() {
+    renewCheckpointedLease();
+    for (int i = 0; i < 6; i++) {
+      stall(1_000);
+      // Another node asks, and gets its answer.
+      look(8);
+    }
+    commit();
+    assertEquals(new Times(4, 5), look(8));
+    pass(4_200);
+    assertNull(store.lease(8));
+  }
+
+  @Test
+  void aLeaseThatIsRenewedMeanwhileKeepsItsWholeTime() {
+    renewCheckpointedLease();
+    stall(2_000);
+    assertEquals(new Times(5, 5), renew(8));
+    assertEquals(new Times(5, 5), look(8));
+    pass(4_900);
+    assertNotNull(store.lease(8));
+  }
+
+  @Test
+  void leasesAgeAgainAfterSuchARenewalHasFailed() {
+    renewCheckpointedLease();
+    stall(7_000);
+    fail(Replica.Failure.TIMEOUT);
+    pass(3_900);
+    assertNotNull(store.lease(8));
+    pass(300);
+    assertNull(store.lease(8));
   }
 }

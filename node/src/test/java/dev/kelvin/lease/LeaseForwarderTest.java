@@ -144,6 +144,17 @@ class LeaseForwarderTest {
   }
 
   @Test
+  void aRenewalDoesNotWaitForABurstOfLists() {
+    var callsBefore = new ArrayList<Integer>();
+    for (int i = 0; i < 3; i++) {
+      forwarder.inOrder(List.of(), Runnable::run, _ -> callsBefore.add(calls.size()));
+    }
+    ask(1);
+    assertEquals(3, callsBefore.size());
+    assertEquals(List.of(1, 1), callsBefore.subList(1, 3));
+  }
+
+  @Test
   void waitingRequestsAreRefusedWhenTheNodeStops() {
     ask(1);
     ask(2);

@@ -43,7 +43,7 @@ abstract class LessorFixture {
   /** Entries that were committed, by kind. */
   final List<CommandKind> committed = new ArrayList<>();
 
-  private final Replica replica =
+  final Replica replica =
       new Replica() {
         @Override
         public void propose(

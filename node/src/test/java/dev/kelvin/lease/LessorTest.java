@@ -259,6 +259,19 @@ class LessorTest extends LessorFixture {
   }
 
   @Test
+  void leasesAgeAlsoIfStepsAreFurtherApartThanTheShortestElectionTimeout() {
+    var hasty = new Lessor(replica, store, Runnable::run, () -> clock, 50);
+    grant(LEASE, 2);
+    for (int i = 0; i < 50; i++) {
+      hasty.step();
+      confirm();
+      commit();
+      clock += 51;
+    }
+    assertEquals(List.of(), store.leases());
+  }
+
+  @Test
   void aRevokedLeaseIsForgottenAndGrantedAnew() {
     become(1);
     grant(LEASE, 2);
