@@ -47,10 +47,9 @@ public final class ClusterRecovery {
             "member %016x is not in its own log: nothing to recover from"
                 .formatted(identity.memberId()));
       }
-      if (removes(log, identity.memberId())) {
-        // Members that join later must get a snapshot. From the log they would apply the removal.
-        log.reset(store.applied().index(), store.applied().term());
-      }
+      // Members that join later must get a snapshot. From the log they would apply the ID of the
+      // old cluster, and maybe a removal of the survivor.
+      log.reset(store.applied().index(), store.applied().term());
     }
   }
 
@@ -91,18 +90,6 @@ public final class ClusterRecovery {
 
   private static Entry empty(Entry replaced) {
     return new Entry(replaced.index(), replaced.term(), EntryKind.NOOP, new byte[0]);
-  }
-
-  /** Whether the log contains a removal of this member. */
-  private static boolean removes(DurableLog log, long member) {
-    for (long next = log.firstIndex(); next <= log.lastIndex(); ) {
-      var entries = log.entries(next, log.lastIndex() + 1, BATCH_BYTES);
-      if (entries.stream().anyMatch(e -> removes(e, member))) {
-        return true;
-      }
-      next += entries.size();
-    }
-    return false;
   }
 
   private static boolean removes(Entry entry, long member) {

@@ -3,6 +3,7 @@ package dev.kelvin.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.config.StorageSettings;
 import dev.kelvin.datadir.DataDirectory;
 import dev.kelvin.datadir.Identity;
 import dev.kelvin.datadir.Storage;
@@ -53,6 +54,19 @@ class ClusterRecoveryTest {
     return new Entry(index, term, EntryKind.MEMBERSHIP, command);
   }
 
+  private static Member founder(DataDirectory directory) {
+    return new Member(
+        MEMBER, "n1", List.of(), List.of(), false, directory.identity().incarnation(), 1);
+  }
+
+  /** Founds the old cluster. Returns the identity with which its recovery begins. */
+  private static Identity found(DataDirectory directory, StorageSettings storage) {
+    var first = founder(directory);
+    directory.clear(first.incarnation());
+    Storage.found(directory, storage, OLD, first);
+    return Identity.founder(first.incarnation(), OLD, MEMBER).recoveringTo(NEW);
+  }
+
   /**
    * The survivor had died in the midst of an install.
    *
@@ -65,10 +79,7 @@ class ClusterRecoveryTest {
     var config = StartRefusalTest.config(parent.resolve("n1"));
     var storage = config.storage();
     try (var directory = DataDirectory.open(config.dataDirectory())) {
-      long incarnation = directory.identity().incarnation();
-      directory.clear(incarnation);
-      var first = new Member(MEMBER, "n1", List.of(), List.of(), false, incarnation, 1);
-      Storage.found(directory, storage, OLD, first);
+      var identity = found(directory, storage);
       try (var log = Storage.openLog(new FileDisk(directory.raft()), storage);
           var store = Storage.openStore(FileStoreDirectory.open(directory.store()), storage)) {
         store.apply(log.entries(1, 2, Long.MAX_VALUE), StateMachine.Listener.NOBODY);
@@ -81,7 +92,6 @@ class ClusterRecoveryTest {
         }
       }
 
-      var identity = Identity.founder(incarnation, OLD, MEMBER).recoveringTo(NEW);
       ClusterRecovery.complete(directory, storage, identity);
 
       try (var store = Storage.openStore(FileStoreDirectory.open(directory.store()), storage)) {
@@ -101,15 +111,26 @@ class ClusterRecoveryTest {
     }
   }
 
+  /** A member that stopped before the last entry would find another cluster's ID in its store. */
+  @Test
+  void aMemberThatJoinsDoesNotGetTheLogOfTheOldCluster() {
+    var config = StartRefusalTest.config(parent.resolve("n1"));
+    var storage = config.storage();
+    try (var directory = DataDirectory.open(config.dataDirectory())) {
+      var identity = found(directory, storage);
+      ClusterRecovery.complete(directory, storage, identity);
+      try (var log = Storage.openLog(new FileDisk(directory.raft()), storage)) {
+        assertEquals(log.lastIndex() + 1, log.firstIndex());
+      }
+    }
+  }
+
   @Test
   void aSurvivorWhoseRemovalWasUnderWayGoesOnAlone() {
     var config = StartRefusalTest.config(parent.resolve("n1"));
     var storage = config.storage();
     try (var directory = DataDirectory.open(config.dataDirectory())) {
-      long incarnation = directory.identity().incarnation();
-      directory.clear(incarnation);
-      var first = new Member(MEMBER, "n1", List.of(), List.of(), false, incarnation, 1);
-      Storage.found(directory, storage, OLD, first);
+      var identity = found(directory, storage);
       try (var log = Storage.openLog(new FileDisk(directory.raft()), storage)) {
         var second = new Member(0xa2, "n2", List.of(), List.of(), false, 9, 1);
         log.append(
@@ -121,7 +142,6 @@ class ClusterRecoveryTest {
         log.sync();
       }
 
-      var identity = Identity.founder(incarnation, OLD, MEMBER).recoveringTo(NEW);
       ClusterRecovery.complete(directory, storage, identity);
       // The process may have died before it saved that the recovery is complete.
       ClusterRecovery.complete(directory, storage, identity);
@@ -129,7 +149,7 @@ class ClusterRecoveryTest {
       try (var log = Storage.openLog(new FileDisk(directory.raft()), storage);
           var store = Storage.openStore(FileStoreDirectory.open(directory.store()), storage)) {
         assertEquals(NEW, store.cluster().id());
-        assertEquals(List.of(first), store.cluster().members());
+        assertEquals(List.of(founder(directory)), store.cluster().members());
         assertEquals(2, store.revision());
         // A member that joins must not get the removal from the log.
         assertEquals(store.applied().index() + 1, log.firstIndex());
