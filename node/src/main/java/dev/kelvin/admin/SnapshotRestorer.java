@@ -108,7 +108,8 @@ public final class SnapshotRestorer {
    */
   void begin(long clusterId, Restoration from) {
     boolean again = from.equals(failed) && System.nanoTime() - failedAt < PAUSE;
-    if (running || again) {
+    // A restoration may have ended since the caller looked at the identity.
+    if (running || again || node.identity().isMember()) {
       return;
     }
     running = true;
