@@ -38,6 +38,9 @@ public final class FakeNode implements Node {
   /** Milliseconds, as in {@link #caughtUpAgoMillis}. */
   public volatile long caughtUpAgo;
 
+  /** Whether the store is still empty. */
+  public volatile boolean joining;
+
   /** Serves the reads. */
   public volatile Reader reader = store;
 
@@ -135,6 +138,9 @@ public final class FakeNode implements Node {
 
   @Override
   public ClusterState cluster() {
+    if (joining) {
+      return ClusterState.EMPTY;
+    }
     var self =
         new Member(
             MEMBER,

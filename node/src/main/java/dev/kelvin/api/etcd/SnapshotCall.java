@@ -33,6 +33,7 @@ final class SnapshotCall extends ServerCall.Listener<byte[]>
   private final ServerCall<byte[], byte[]> call;
   private final Executor readers;
   private final Supplier<SnapshotExport> copy;
+  private final Supplier<ApiError> denial;
   private final SendQueue outbox;
   private Runnable whenClosed;
   private ScheduledFuture<?> watch;
@@ -55,15 +56,18 @@ final class SnapshotCall extends ServerCall.Listener<byte[]>
   /**
    * @param readers threads that make and read the snapshot
    * @param copy makes the snapshot; returns null if this node has no data any more
+   * @param denial returns why the client may not have a snapshot now, or null
    */
   SnapshotCall(
       ServerCall<byte[], byte[]> call,
       Executor executor,
       Executor readers,
-      Supplier<SnapshotExport> copy) {
+      Supplier<SnapshotExport> copy,
+      Supplier<ApiError> denial) {
     this.call = call;
     this.readers = readers;
     this.copy = copy;
+    this.denial = denial;
     outbox = new SendQueue(call, executor, this);
   }
 
@@ -145,8 +149,10 @@ final class SnapshotCall extends ServerCall.Listener<byte[]>
     try {
       if (export == null) {
         export = copy.get();
-        if (export == null) {
-          outbox.end(Statuses.of(ApiError.STOPPED));
+        // The rights must be at least as new as the data.
+        var refusal = export == null ? ApiError.STOPPED : denial.get();
+        if (refusal != null) {
+          outbox.end(Statuses.of(refusal));
           return;
         }
         taken = 0;

@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 
 /**
  * The method {@code etcdserverpb.Maintenance.Snapshot}: the state of this node at one moment.
@@ -28,6 +29,13 @@ final class SnapshotService implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofMinutes(2);
 
   private static final int RESOURCE_EXHAUSTED = 8;
+  private static final int UNAVAILABLE = 14;
+
+  /** The snapshot of such a node would look like a backup, and have few keys or none. */
+  static final ApiError JOINING =
+      new ApiError(
+          UNAVAILABLE,
+          "kelvin: this node is joining its cluster and does not have the data yet; ask another member");
 
   /** Kelvin's own error, because etcd has no such limit. */
   static final ApiError TOO_MANY =
@@ -67,9 +75,11 @@ final class SnapshotService implements AutoCloseable {
 
   private ServerCall.Listener<byte[]> open(ServerCall<byte[], byte[]> call, Metadata headers) {
     var error = requests.admit(Call.requiresLeader(headers), true);
+    var caller = Callers.current(headers);
+    Supplier<ApiError> denial =
+        () -> requests.access().refusal(SnapshotRequest.getDefaultInstance(), caller);
     if (error == null) {
-      error =
-          requests.access().refusal(SnapshotRequest.getDefaultInstance(), Callers.current(headers));
+      error = node.cluster().member(node.memberId()).isEmpty() ? JOINING : denial.get();
     }
     if (error == null && !places.tryAcquire()) {
       error = TOO_MANY;
@@ -78,7 +88,7 @@ final class SnapshotService implements AutoCloseable {
       call.close(Statuses.of(error), new Metadata());
       return new ServerCall.Listener<>() {};
     }
-    var opened = new SnapshotCall(call, eventLoops.current(), readers, this::export);
+    var opened = new SnapshotCall(call, eventLoops.current(), readers, this::export, denial);
     opened.begin(
         timer,
         PATIENCE,

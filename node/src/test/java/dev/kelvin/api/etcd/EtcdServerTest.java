@@ -140,6 +140,17 @@ class EtcdServerTest {
     assertTrue(millis < EtcdServer.DRAIN_MILLIS, () -> "waited for " + millis + " ms");
   }
 
+  @Test
+  void aNodeThatDoesNotHaveTheDataYetGivesNoSnapshot() throws Exception {
+    node.state = NodeState.LEARNER;
+    node.joining = true;
+    var status =
+        begin(MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance())
+            .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    assertEquals(Status.Code.UNAVAILABLE, status.getCode());
+    assertEquals(SnapshotService.JOINING.text(), status.getDescription());
+  }
+
   /** jetcd begins such a watch again, unless the error is "no leader". */
   @Test
   void aWatchWhoseExpiredTokenCannotBeCheckedIsUnavailable() throws Exception {

@@ -3,8 +3,10 @@ package dev.kelvin.api.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kelvin.error.ApiError;
 import dev.kelvin.store.Feed;
 import dev.kelvin.store.FileStoreDirectory;
+import dev.kelvin.store.SnapshotExport;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.StoreConfig;
 import io.grpc.Status;
@@ -16,6 +18,8 @@ import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +28,31 @@ class SnapshotCallTest extends DirectCallsFixture {
   private static final int SNAPSHOT_BYTES = 200_000;
 
   @TempDir Path dir;
+
+  @Test
+  void aClientGetsNoSnapshotOfAStateInWhichItHasLostItsRight() throws Exception {
+    try (var store = Store.open(FileStoreDirectory.open(dir), StoreConfig.sized(4 << 20, 4 << 20));
+        var threads = Executors.newScheduledThreadPool(1);
+        var client = new FrameClient(server.getPort())) {
+      var closed = new CountDownLatch(1);
+      var denial = new AtomicReference<ApiError>();
+      Supplier<SnapshotExport> copy =
+          () -> {
+            denial.set(ApiError.PERMISSION_DENIED);
+            return store.export(0, "test");
+          };
+      watch =
+          (call, _) -> {
+            var opened = new SnapshotCall(call, loops, threads, copy, denial::get);
+            opened.begin(threads, Duration.ofHours(1), closed::countDown);
+            return opened;
+          };
+      int id = client.call(WATCH, new byte[0]);
+      assertEquals(
+          Status.Code.PERMISSION_DENIED.value(), client.trailers(id).getInt("grpc-status"));
+      assertTrue(closed.await(PATIENCE_SECONDS, TimeUnit.SECONDS), "its place is kept");
+    }
+  }
 
   @Test
   void aReaderThatStopsLosesItsCopyAndIsNotToldThatItHasAll() throws Exception {
@@ -38,7 +67,8 @@ class SnapshotCallTest extends DirectCallsFixture {
       feed.apply();
       watch =
           (call, _) -> {
-            var opened = new SnapshotCall(call, loops, threads, () -> store.export(0, "test"));
+            var opened =
+                new SnapshotCall(call, loops, threads, () -> store.export(0, "test"), () -> null);
             opened.begin(threads, Duration.ofMillis(500), closed::countDown);
             return opened;
           };
