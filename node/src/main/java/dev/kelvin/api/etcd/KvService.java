@@ -1,8 +1,8 @@
 package dev.kelvin.api.etcd;
 
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.kelvin.api.RequestHandler;
 import dev.kelvin.proto.etcdserverpb.CompactionRequest;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
@@ -48,7 +48,7 @@ final class KvService {
 
   /** Keys and values are views of the request's bytes, so that a large value is not held twice. */
   private static <T> T parse(Parser<T> parser, byte[] bytes) throws InvalidProtocolBufferException {
-    var in = CodedInputStream.newInstance(bytes);
+    var in = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
     in.enableAliasing(true);
     var request = parser.parseFrom(in);
     in.checkLastTagWas(0);
