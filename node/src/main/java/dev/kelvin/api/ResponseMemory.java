@@ -62,14 +62,15 @@ public final class ResponseMemory {
    *
    * @param bytes at most {@link #most}
    * @param request size of the request that waits meanwhile, in bytes
-   * @param gone whether the client has canceled the request, which is then dropped when its turn
-   *     comes
+   * @param gone whether the client has canceled the request, which is then dropped
    * @param then called once, on any thread, when the bytes were taken; must not block
    * @return false if too many requests wait already
    */
   public boolean take(long bytes, int request, BooleanSupplier gone, Runnable then) {
+    boolean free;
     synchronized (this) {
-      if (!tryTake(bytes)) {
+      free = tryTake(bytes);
+      if (!free) {
         var next = new Waiting(bytes, request + OVERHEAD, gone, then);
         if (waiting + next.request > MAX_WAITING) {
           forgetGone();
@@ -79,10 +80,14 @@ public final class ResponseMemory {
         }
         queue.add(next);
         waiting += next.request;
-        return true;
       }
     }
-    then.run();
+    if (free) {
+      then.run();
+    } else {
+      // The request that holds up the others may have been canceled.
+      giveBack(0);
+    }
     return true;
   }
 
@@ -113,10 +118,14 @@ public final class ResponseMemory {
 
   /** Returns the next waiting request, if there are enough bytes left for it. */
   private synchronized Waiting due() {
-    for (var next = queue.peek(); next != null && taken + next.bytes <= most; next = queue.peek()) {
+    for (var next = queue.peek(); next != null; next = queue.peek()) {
+      boolean gone = next.gone.getAsBoolean();
+      if (!gone && taken + next.bytes > most) {
+        break;
+      }
       queue.remove();
       waiting -= next.request;
-      if (!next.gone.getAsBoolean()) {
+      if (!gone) {
         taken += next.bytes;
         return next;
       }

@@ -33,6 +33,8 @@ final class SortedRangePages {
 
   private void piece(byte[] keys) {
     if (keys == null) {
+      // The client may never read the end.
+      response.close();
       last(response.frame());
       return;
     }

@@ -36,6 +36,8 @@ class RangePagesTest implements RangePages.Audience {
   /** Number of keys in each part. */
   private final List<Integer> parts = new ArrayList<>();
 
+  private boolean complete;
+
   @AfterEach
   void close() {
     pool.close();
@@ -55,11 +57,12 @@ class RangePagesTest implements RangePages.Audience {
   @Override
   public void part(RangeResponse part, boolean last) {
     parts.add(part.getKvsCount());
+    complete = last;
   }
 
   @Override
   public void limitPause(Duration most) {
-    throw new AssertionError("nobody waits for this range");
+    // The test decides when the client reads.
   }
 
   @Override
@@ -71,26 +74,56 @@ class RangePagesTest implements RangePages.Audience {
     tasks.poll(10, TimeUnit.SECONDS).run();
   }
 
-  @Test
-  void aFullPoolDoesNotEndARangeThatHasBegun() throws Exception {
+  private RequestHandler withKeys(int keys) {
     var feed = new Feed(store);
-    for (int i = 0; i < 3; i++) {
+    for (int i = 0; i < keys; i++) {
       feed.add(Feed.put("k" + i, "v".repeat(VALUE_BYTES)));
     }
     feed.apply();
     var node = new FakeNode();
     node.reader = store;
+    var memory = new ResponseLimits(4 << 20, Duration.ofHours(1));
+    return Handlers.of(node, new Limits(VALUE_BYTES, 8), pool, memory);
+  }
+
+  private RangePages begin(RequestHandler requests, RangeRequest.SortTarget order) {
     var pages =
         new RangePages(
-            Handlers.of(node, new Limits(VALUE_BYTES, 8), pool),
+            requests,
             RangeRequest.newBuilder()
                 .setKey(Feed.bytes("k"))
                 .setRangeEnd(Feed.bytes("l"))
                 .setSerializable(true)
+                .setSortTarget(order)
                 .build(),
             revision -> ResponseHeader.newBuilder().setRevision(revision).build(),
             this);
     pages.begin();
+    return pages;
+  }
+
+  @Test
+  void aSortedRangeGivesItsMemoryBackBeforeItsClientHasReadTheEnd() throws Exception {
+    var requests = withKeys(5);
+    // There is memory for one such range, and the first is never closed.
+    for (int range = 0; range < 2; range++) {
+      parts.clear();
+      complete = false;
+      var pages = begin(requests, RangeRequest.SortTarget.MOD);
+      while (!complete) {
+        int before = parts.size();
+        runNext();
+        if (parts.size() > before && !complete) {
+          pages.next();
+        }
+      }
+      assertEquals(5, parts.stream().mapToInt(keys -> keys).sum());
+    }
+  }
+
+  @Test
+  void aFullPoolDoesNotEndARangeThatHasBegun() throws Exception {
+    var pages = begin(withKeys(3), RangeRequest.SortTarget.KEY);
     runNext();
     assertEquals(List.of(2), parts);
     var started = new CountDownLatch(1);

@@ -86,4 +86,15 @@ class ResponseMemoryTest {
     memory.giveBack(10);
     assertEquals(List.of("a", "e"), served);
   }
+
+  @Test
+  void aCancelledRequestDoesNotHoldUpSmallerOnes() {
+    var gone = new AtomicBoolean();
+    take("a", 2);
+    memory.take(10, 0, gone::get, () -> served.add("b"));
+    take("c", 2);
+    gone.set(true);
+    take("d", 2);
+    assertEquals(List.of("a", "c", "d"), served);
+  }
 }
