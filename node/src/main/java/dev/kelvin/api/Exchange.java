@@ -62,6 +62,9 @@ public interface Exchange {
     return 0;
   }
 
+  /** Counts a response as {@link #unread} before it exists. Must be called on the executor. */
+  default void expect(int bytes) {}
+
   /**
    * Whether the server can send a response in pieces. Other servers must hold the whole response.
    */

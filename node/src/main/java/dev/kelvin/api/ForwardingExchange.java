@@ -55,6 +55,11 @@ public interface ForwardingExchange extends Exchange {
   }
 
   @Override
+  default void expect(int bytes) {
+    exchange().expect(bytes);
+  }
+
+  @Override
   default void refuse(ApiError error) {
     exchange().refuse(error);
   }

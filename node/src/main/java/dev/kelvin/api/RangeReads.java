@@ -8,7 +8,6 @@ import dev.kelvin.store.Outcome;
 import dev.kelvin.store.Reader;
 import java.time.Duration;
 import java.util.function.Function;
-import java.util.function.ToLongBiFunction;
 
 /**
  * Answers range requests: from memory at once, from the disk on a thread of the pool, and with a
@@ -24,6 +23,11 @@ final class RangeReads {
 
   /** The responses of a connection take nothing from the budget up to this size together. */
   static final int COUNTED_BYTES = 16 << 10;
+
+  /** Measures a response on a thread of the pool, as {@link Reader#length} does for one range. */
+  interface Length {
+    long measure(Reader reader, long most, boolean brief);
+  }
 
   private final Node node;
   private final ReadPool pool;
@@ -152,24 +156,37 @@ final class RangeReads {
   /**
    * Starts a write that also reads, on the executor, once there is enough memory for its response.
    *
-   * @param length measures the response on a thread of the pool; exact only up to the given number
-   *     of bytes
    * @param waiting size of the request
    */
-  void reserve(
-      ToLongBiFunction<Reader, Long> length, int waiting, Exchange exchange, Runnable write) {
-    boolean taken =
-        pool.offer(
-            () -> {
-              try {
-                var reader = node.member().orElseThrow().reader();
-                reserve(length.applyAsLong(reader, maxWriteAnswer()), waiting, exchange, write);
-              } catch (RuntimeException e) {
-                refuse(exchange, StoreReads.failure(node, e));
-              }
-            });
-    if (!taken) {
-      exchange.refuse(ApiError.TOO_MANY_REQUESTS);
+  void reserve(Length length, int waiting, Exchange exchange, Runnable write) {
+    measure(length, true, waiting, exchange, write);
+  }
+
+  /**
+   * A response that cannot be measured briefly is measured again, where short reads do not wait for
+   * it.
+   */
+  private void measure(
+      Length length, boolean brief, int waiting, Exchange exchange, Runnable write) {
+    Runnable read =
+        () -> {
+          if (exchange.gone()) {
+            return;
+          }
+          try {
+            long bytes =
+                length.measure(node.member().orElseThrow().reader(), maxWriteAnswer(), brief);
+            if (bytes < 0) {
+              measure(length, false, waiting, exchange, write);
+            } else {
+              reserve(bytes, waiting, exchange, write);
+            }
+          } catch (RuntimeException e) {
+            refuse(exchange, StoreReads.failure(node, e));
+          }
+        };
+    if (!(brief ? pool.offer(read) : pool.offerLong(read))) {
+      refuse(exchange, ApiError.TOO_MANY_REQUESTS);
     }
   }
 
@@ -179,7 +196,7 @@ final class RangeReads {
       return;
     }
     if (length <= COUNTED_BYTES) {
-      exchange.executor().execute(() -> reserveShort(waiting, exchange, write));
+      exchange.executor().execute(() -> reserveShort((int) length, waiting, exchange, write));
       return;
     }
     // The response exists twice for a while: as it is read and as it is sent.
@@ -187,11 +204,12 @@ final class RangeReads {
   }
 
   /** As {@link #reserve}, for a write whose response has at most {@link #COUNTED_BYTES} bytes. */
-  void reserveShort(int waiting, Exchange exchange, Runnable write) {
-    if (exchange.unread() <= COUNTED_BYTES) {
+  void reserveShort(int length, int waiting, Exchange exchange, Runnable write) {
+    if (exchange.unread() + length <= COUNTED_BYTES) {
+      exchange.expect(length);
       write.run();
     } else {
-      take(COUNTED_BYTES, waiting, exchange, write);
+      take(Math.max(length, WriteResponseSizes.LEAST), waiting, exchange, write);
     }
   }
 

@@ -110,8 +110,9 @@ public final class RequestHandler {
   }
 
   /**
-   * As {@link #require}, for a request that needs the role root. The cluster does not check its
-   * client again, so this node catches up first, unless the cluster has never had a user.
+   * As {@link #require}, for a change of members. The cluster does not check its client again, so
+   * this node catches up first, unless it knows of no user. A node that cannot apply its log can
+   * then still pass the change on.
    */
   public void requireRoot(MessageLite request, Exchange exchange, Runnable action) {
     if (access.state().used()) {
@@ -288,10 +289,17 @@ public final class RequestHandler {
     var member = node.member();
     if (member.isEmpty()) {
       write.run();
-    } else if (WriteResponseSizes.mayCount(answer, member.get().reader())) {
-      ranges.reserve((now, most) -> answer.length(now::length, most), waiting, exchange, write);
+      return;
+    }
+    long length = WriteResponseSizes.shortLength(answer, member.get().reader());
+    if (length >= 0) {
+      ranges.reserveShort((int) length, waiting, exchange, write);
     } else {
-      ranges.reserveShort(waiting, exchange, write);
+      ranges.reserve(
+          (now, most, brief) -> WriteResponseSizes.length(answer, now, most, brief),
+          waiting,
+          exchange,
+          write);
     }
   }
 
@@ -305,7 +313,7 @@ public final class RequestHandler {
         request.getPhysical()
             ? new PhysicalCompaction(exchange, node, request.getRevision())
             : exchange;
-    requireRoot(
+    linearizable(
         request, answered, () -> propose(CommandKind.COMPACT, request, payload, null, answered));
   }
 
@@ -317,7 +325,7 @@ public final class RequestHandler {
       linearizable(
           request, exchange, () -> store.read(exchange, reader -> alarms(request, reader)));
     } else {
-      requireRoot(
+      linearizable(
           request, exchange, () -> propose(CommandKind.ALARM, request, payload, null, exchange));
     }
   }
@@ -469,6 +477,6 @@ public final class RequestHandler {
 
   /** As {@link RangeReads#reserve}. */
   void reserve(ToLongFunction<Reader> length, Exchange exchange, Runnable then) {
-    ranges.reserve((reader, _) -> length.applyAsLong(reader), 0, exchange, then);
+    ranges.reserve((reader, _, _) -> length.applyAsLong(reader), 0, exchange, then);
   }
 }

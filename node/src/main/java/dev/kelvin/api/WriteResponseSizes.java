@@ -15,7 +15,7 @@ import java.util.List;
  */
 final class WriteResponseSizes {
   /** Every read counts as at least this size, so that few keys are looked up on an event loop. */
-  private static final long LEAST = RangeReads.COUNTED_BYTES / 8;
+  static final int LEAST = RangeReads.COUNTED_BYTES / 8;
 
   private WriteResponseSizes() {}
 
@@ -36,17 +36,42 @@ final class WriteResponseSizes {
   }
 
   /**
-   * Whether a response may be so long that it takes memory from the budget. Decided from memory,
-   * without the disk.
+   * Returns the length of a response that is certainly short, from memory, without the disk. The
+   * reads of both branches count.
+   *
+   * @return -1 if the response may be longer than {@link RangeReads#COUNTED_BYTES}
    */
-  static boolean mayCount(Answer answer, Reader reader) {
+  static long shortLength(Answer answer, Reader reader) {
     long most = RangeReads.COUNTED_BYTES;
-    Measure known =
-        (request, _) -> {
-          long length = reader.lengthInMemory(request);
-          return length < 0 ? most + 1 : Math.max(length, LEAST);
+    var known =
+        new Measure() {
+          long sum;
+
+          @Override
+          public long length(RangeRequest request, long left) {
+            long length = reader.lengthInMemory(request);
+            sum += length;
+            return length < 0 ? most + 1 : Math.max(length, LEAST);
+          }
         };
-    return answer.length(known, most) > most;
+    return answer.length(known, most) > most ? -1 : Math.min(known.sum, most);
+  }
+
+  /** Measures a response in the store, as {@link Reader#length} does for one range. */
+  static long length(Answer answer, Reader reader, long most, boolean brief) {
+    var stored =
+        new Measure() {
+          boolean unknown;
+
+          @Override
+          public long length(RangeRequest request, long left) {
+            long length = unknown ? -1 : reader.length(request, left, brief);
+            unknown = length < 0;
+            return Math.max(0, length);
+          }
+        };
+    long length = answer.length(stored, most);
+    return stored.unknown ? -1 : length;
   }
 
   /** Length of the response to a write if it were applied now. */

@@ -127,6 +127,9 @@ final class LeaseRows {
       var iterator = rows.iterator;
       iterator.seek(RowFormat.attached(id));
       while (iterator.isValid()) {
+        if (source.retired()) {
+          throw new StreamedRange.GoneException();
+        }
         var key = RowFormat.attachedKey(iterator.key());
         if (ignored.test(key)) {
           iterator.next();

@@ -40,17 +40,22 @@ final class RangeCount {
     if (rows.changes(counts.revision() + 1, 0, gained::add).through() < rows.revision()) {
       return -1;
     }
-    return walk(from, begin)
-        + counts.sum(first, last)
-        + gained.keys
-        + (rest == null ? 0 : walk(rest, end));
+    long before = walk(from, begin);
+    long after = rest == null ? 0 : walk(rest, end);
+    return before < 0 || after < 0 ? -1 : before + counts.sum(first, last) + gained.keys + after;
   }
 
+  /**
+   * Returns -1 if there are many keys, because blocks are no longer split. The caller's own scan
+   * lets other reads and a stop in between.
+   */
   private long walk(ByteString from, ByteString end) {
     long count = 0;
     try (var keys = rows.now(from, end)) {
       while (keys.next()) {
-        count++;
+        if (++count > Ranges.FEW_KEYS) {
+          return -1;
+        }
       }
     }
     return count;

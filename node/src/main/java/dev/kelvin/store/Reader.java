@@ -45,8 +45,9 @@ public interface Reader {
    * time. Returns 0 if the request is refused.
    *
    * @param most length beyond which the result need not be exact
+   * @param brief whether to return -1 instead of scanning very many keys
    */
-  long length(RangeRequest request, long most);
+  long length(RangeRequest request, long most, boolean brief);
 
   /**
    * As {@link #length}, but without disk access, so that the call is safe on an event loop.

@@ -153,11 +153,14 @@ public final class Store implements StateMachine, Reader {
   }
 
   @Override
-  public long length(RangeRequest request, long most) {
+  public long length(RangeRequest request, long most, boolean brief) {
     while (true) {
       try (var listing = listing(request)) {
-        boolean measured = listing.refusal() != null;
+        boolean measured = listing.refusal() != null || listing.measureBytes();
         while (!measured && listing.bytes() <= most) {
+          if (brief) {
+            return -1;
+          }
           measured = listing.measureBytes();
         }
         return listing.bytes();

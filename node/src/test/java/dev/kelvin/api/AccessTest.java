@@ -12,6 +12,7 @@ import dev.kelvin.auth.Users;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
 import dev.kelvin.login.Received;
+import dev.kelvin.proto.etcdserverpb.AlarmRequest;
 import dev.kelvin.proto.etcdserverpb.CompactionRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseLeasesRequest;
@@ -108,6 +109,21 @@ class AccessTest {
     node.replica.release();
     assertEquals(ApiError.USER_EMPTY, exchange.answer());
     assertEquals(0, node.replica.proposals.get());
+  }
+
+  @Test
+  void aNodeThatKnowsOfNoUserCatchesUpBeforeItCompactsOrRaisesAnAlarm() {
+    node.store.auth = AuthState.NONE;
+    node.replica.holdBack = true;
+    var compaction = as("");
+    requests.compact(CompactionRequest.getDefaultInstance(), new byte[0], compaction);
+    var alarm = as("");
+    var request = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE).build();
+    requests.alarm(request, request.toByteArray(), alarm);
+    node.store.auth = auth;
+    node.replica.release();
+    assertEquals(ApiError.USER_EMPTY, compaction.answer());
+    assertEquals(ApiError.USER_EMPTY, alarm.answer());
   }
 
   @Test

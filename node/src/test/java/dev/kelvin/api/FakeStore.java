@@ -56,7 +56,7 @@ public final class FakeStore implements Reader {
   /** Runs during each read that needs the disk. */
   public volatile Runnable reading = () -> {};
 
-  /** Runs during each hash of the keys. */
+  /** Runs during each hash of the keys, and each long measurement of a range. */
   public volatile Runnable hashing = () -> {};
 
   /** Bytes. */
@@ -198,13 +198,17 @@ public final class FakeStore implements Reader {
   }
 
   @Override
-  public long length(RangeRequest request, long most) {
+  public long length(RangeRequest request, long most, boolean brief) {
+    if (brief) {
+      return -1;
+    }
+    hashing.run();
     return 0;
   }
 
   @Override
   public long lengthInMemory(RangeRequest request) {
-    return 0;
+    return request.getRangeEnd().isEmpty() ? 0 : -1;
   }
 
   @Override

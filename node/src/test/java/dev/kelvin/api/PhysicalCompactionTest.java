@@ -78,6 +78,8 @@ class PhysicalCompactionTest {
   void hasAnUnknownOutcomeWhenTheNodeLosesItsMember() {
     node.replica.holdBack = true;
     compact(true);
+    node.replica.releaseOldest();
+    assertEquals(1, node.replica.proposals.get());
     node.state = NodeState.REMOVED;
     node.replica.release();
     assertEquals(ApiError.TIMEOUT, answers.answer());

@@ -13,6 +13,7 @@ import dev.kelvin.proto.etcdserverpb.CompactionRequest;
 import dev.kelvin.proto.etcdserverpb.HashKVRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
+import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.replica.Replica;
 import dev.kelvin.store.CommandKind;
@@ -205,7 +206,7 @@ class RequestHandlerTest {
   void aClientThatLeavesResponsesUnreadWaitsForMemoryForShortOnesToo() {
     node.store.apply(CommandKind.PUT, putRequest(5_000).toByteArray());
     try (var reads = new ReadPool(1, 4)) {
-      var answers = new ResponseLimits(20_000, Duration.ofSeconds(20));
+      var answers = new ResponseLimits(6_000, Duration.ofSeconds(20));
       var scarce = Handlers.of(node, new Limits(MAX_BYTES, 4), reads, answers);
       exchange.unread = 20_000;
       scarce.range(range(true), exchange);
@@ -234,6 +235,32 @@ class RequestHandlerTest {
     assertInstanceOf(Outcome.Done.class, exchange.answer());
     answered.countDown();
     assertInstanceOf(Outcome.Done.class, hash.answer());
+  }
+
+  @Test
+  void readsDoNotWaitWhileTheRangeOfATransactionIsMeasured() {
+    node.store.cold = true;
+    var measuring = new CountDownLatch(1);
+    var answered = new CountDownLatch(1);
+    node.store.hashing =
+        () -> {
+          measuring.countDown();
+          Uninterruptibles.awaitUninterruptibly(answered);
+        };
+    var all = range(true).toBuilder().setRangeEnd(ByteString.copyFromUtf8("l"));
+    var request =
+        TxnRequest.newBuilder()
+            .addSuccess(RequestOp.newBuilder().setRequestPut(putRequest(1)))
+            .addSuccess(RequestOp.newBuilder().setRequestRange(all))
+            .build();
+    node.replica.outcome = new Outcome.PutDone(2);
+    var txn = new RecordedExchange(false);
+    requests.txn(request, request.toByteArray(), txn);
+    assertTrue(Uninterruptibles.awaitUninterruptibly(measuring, Duration.ofSeconds(10)));
+    requests.range(range(true), exchange);
+    assertInstanceOf(Outcome.Done.class, exchange.answer());
+    answered.countDown();
+    assertEquals(node.replica.outcome, txn.answer());
   }
 
   @Test

@@ -163,7 +163,10 @@ class StreamedRangeTest {
     for (long limit : List.of(0L, 1L, 10L, 10_000L, 10_001L, 10_002L, 10_003L)) {
       var request = range("k", "l").toBuilder().setLimit(limit).build();
       var keys = RangeResponse.newBuilder().addAllKvs(feed.read(request).getKvsList()).build();
-      assertEquals(keys.getSerializedSize(), store.length(request, Long.MAX_VALUE), "" + limit);
+      assertEquals(
+          keys.getSerializedSize(), store.length(request, Long.MAX_VALUE, false), "" + limit);
+      long briefly = limit > 0 && limit <= 10_000 ? keys.getSerializedSize() : -1;
+      assertEquals(briefly, store.length(request, Long.MAX_VALUE, true), "" + limit);
     }
   }
 
@@ -312,6 +315,25 @@ class StreamedRangeTest {
     feed.run(delete("k00000", ""));
     var answer = (Outcome.Done) store.range(all.toBuilder().setLimit(3).build(), 1_000_000L);
     assertEquals(Ranges.FEW_KEYS, ((RangeResponse) answer.response()).getCount());
+  }
+
+  @Test
+  void aCountIsNotAnsweredAtOnceIfLongKeysKeepBlocksFromBeingSplit() {
+    for (int i = 0; i < 400; i++) {
+      feed.add(put("a%03d".formatted(i) + "x".repeat(100_000), ""));
+    }
+    feed.apply();
+    var request = range("k", "l").toBuilder().setCountOnly(true).build();
+    feed.read(request);
+    while (store.hasHousekeeping()) {
+      store.housekeep();
+    }
+    for (int i = 0; i < Ranges.FEW_KEYS + 100; i++) {
+      feed.add(put("k%05d".formatted(i), ""));
+    }
+    feed.apply();
+    assertEquals(null, store.range(request, 1_000_000L));
+    assertEquals(Ranges.FEW_KEYS + 100, feed.read(request).getCount());
   }
 
   @Test

@@ -169,6 +169,14 @@ final class Call extends ServerCall.Listener<byte[]> implements Exchange {
   }
 
   @Override
+  public void expect(int bytes) {
+    if (!closed) {
+      stream.addUnread(bytes - unread);
+      unread = bytes;
+    }
+  }
+
+  @Override
   public void whenLeft(Duration time, Runnable action) {
     if (closed) {
       action.run();
@@ -231,8 +239,7 @@ final class Call extends ServerCall.Listener<byte[]> implements Exchange {
     }
     answered = true;
     if (whenLeft == null && longAnswer == null) {
-      unread = bytes.length;
-      stream.addUnread(unread);
+      expect(bytes.length);
     }
     call.sendHeaders(new Metadata());
     call.sendMessage(bytes);

@@ -154,6 +154,14 @@ final class DirectCall implements Exchange {
   }
 
   @Override
+  public void expect(int bytes) {
+    if (!closed) {
+      out.addUnread(bytes - unread);
+      unread = bytes;
+    }
+  }
+
+  @Override
   public void whenLeft(Duration time, Runnable action) {
     if (closed) {
       action.run();
@@ -206,8 +214,7 @@ final class DirectCall implements Exchange {
       var answer = answers.encode(outcome);
       over = true;
       if (whenLeft == null) {
-        unread = answer.length;
-        out.addUnread(unread);
+        expect(answer.length);
       }
       try {
         out.send(stream, answer);

@@ -3,7 +3,9 @@ package dev.kelvin.api.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -50,6 +52,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -280,6 +283,25 @@ class StreamedResponsesTest {
     assertEquals(clients, node.replica.proposals.get());
     idle.getFirst().cancel("as the test wants it", null);
     assertEquals(1, waiting.get(PATIENCE_SECONDS, TimeUnit.SECONDS).getResponsesCount());
+  }
+
+  @Test
+  void aBurstOfTransactionsWithShortResponsesReservesMemoryToo() throws Exception {
+    var get = RangeRequest.newBuilder().setKey(key(0)).setSerializable(true).build();
+    // The key is in memory from now on, so the transactions are measured as they arrive.
+    stub().range(get);
+    var txn =
+        TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestRange(get)).build();
+    node.replica.outcome = new Outcome.Done(TxnResponse.getDefaultInstance());
+    node.replica.holdBack = true;
+    var client = KVGrpc.newFutureStub(channel());
+    var burst = IntStream.range(0, 500).mapToObj(_ -> client.txn(txn)).toList();
+    client.range(get.toBuilder().setKey(key(KEYS)).build()).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    int begun = node.replica.proposals.get();
+    assertTrue(begun <= 1 + ANSWER_BYTES / VALUE_BYTES, begun + " are in progress");
+    node.replica.holdBack = false;
+    node.replica.release();
+    Futures.allAsList(burst).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }
 
   @Test
