@@ -11,6 +11,8 @@ import dev.kelvin.proto.etcdserverpb.TxnResponse;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.watch.WatchRequest;
 import dev.kelvin.watch.WatchStream;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -20,7 +22,10 @@ import java.util.function.Consumer;
  *
  * <p>Confined to the executor of its exchange.
  */
-final class LockWaiter {
+final class LockWaiter implements SharedLockKeys.Next {
+  /** Time until a deletion is repeated that this node had no capacity for. */
+  private static final long PAUSE_MILLIS = 100;
+
   /**
    * What the caller asks for.
    *
@@ -50,7 +55,6 @@ final class LockWaiter {
   private final Terms terms;
   private final Consumer<Place> won;
   private final Caller caller;
-  private final Runnable retry = this::joinSoon;
   private long lease;
   private ByteString key;
 
@@ -103,15 +107,21 @@ final class LockWaiter {
   }
 
   private void join() {
-    if (!over && keys.join(key, retry)) {
+    if (!over && keys.join(key, this)) {
       joined = true;
       entering = true;
       txn(LockKeys.enter(key, terms.value, lease), this::entered, this::notEntered);
     }
   }
 
-  private void joinSoon() {
+  @Override
+  public void deleted() {
     exchange.executor().execute(this::join);
+  }
+
+  @Override
+  public void delayed(ApiError error) {
+    exchange.executor().execute(() -> fail(error));
   }
 
   private void notEntered(ApiError error) {
@@ -242,7 +252,7 @@ final class LockWaiter {
     closeWatch();
     claims.remove(this);
     if (!joined) {
-      keys.withdraw(key, retry);
+      keys.withdraw(key, this);
     } else if (!entering) {
       leave();
     }
@@ -275,8 +285,8 @@ final class LockWaiter {
 
   /**
    * Deletes the caller's key if {@link SharedLockKeys} says so, but not when this node stops: the
-   * caller then keeps its place and can go on waiting at another node. A key that cannot be deleted
-   * now is deleted with its lease.
+   * caller then keeps its place and can go on waiting at another node. A key whose deletion is
+   * refused is deleted with its lease.
    */
   private void leave() {
     joined = false;
@@ -298,7 +308,13 @@ final class LockWaiter {
         _ -> keys.deleted(key),
         error -> {
           if (error.equals(ApiError.TIMEOUT) || again && error.equals(ApiError.NO_LEADER)) {
+            keys.delayed(key, error);
             delete(deletion, true);
+          } else if (again && error.equals(ApiError.TOO_MANY_REQUESTS)) {
+            keys.delayed(key, error);
+            CompletableFuture.delayedExecutor(
+                    PAUSE_MILLIS, TimeUnit.MILLISECONDS, exchange.executor())
+                .execute(() -> delete(deletion, true));
           } else {
             keys.deleted(key);
           }

@@ -1,8 +1,10 @@
 package dev.kelvin.api;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.error.ApiError;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -15,6 +17,15 @@ import java.util.Set;
  * <p>A key that was deleted and created again is another. Create revisions tell them apart.
  */
 final class SharedLockKeys {
+  /** A call that waits for the deletion of its key. The methods are called on any thread. */
+  interface Next {
+    /** The call can try to join again. */
+    void deleted();
+
+    /** The deletion goes on, and the call must not wait for it any longer. */
+    void delayed(ApiError error);
+  }
+
   private static final class Use {
     int calls;
 
@@ -25,7 +36,7 @@ final class SharedLockKeys {
     long settledRevision;
 
     /** Calls that wait for the deletion of the key; null unless that is in progress. */
-    Set<Runnable> next;
+    Set<Next> next;
   }
 
   private final Map<ByteString, Use> uses = new HashMap<>();
@@ -33,13 +44,12 @@ final class SharedLockKeys {
   /**
    * Counts a call that is about to put its key.
    *
-   * @param retry runs on any thread when a deletion has ended that kept the call from joining
    * @return false while the key is being deleted
    */
-  synchronized boolean join(ByteString key, Runnable retry) {
+  synchronized boolean join(ByteString key, Next call) {
     var use = uses.computeIfAbsent(key, _ -> new Use());
     if (use.next != null) {
-      use.next.add(retry);
+      use.next.add(call);
       return false;
     }
     use.calls++;
@@ -47,10 +57,10 @@ final class SharedLockKeys {
   }
 
   /** Forgets a call that could not join. */
-  synchronized void withdraw(ByteString key, Runnable retry) {
+  synchronized void withdraw(ByteString key, Next call) {
     var use = uses.get(key);
     if (use != null && use.next != null) {
-      use.next.remove(retry);
+      use.next.remove(call);
     }
   }
 
@@ -92,6 +102,15 @@ final class SharedLockKeys {
     synchronized (this) {
       use = uses.remove(key);
     }
-    use.next.forEach(Runnable::run);
+    use.next.forEach(Next::deleted);
+  }
+
+  /** The deletion of a key has failed, and is repeated. */
+  void delayed(ByteString key, ApiError error) {
+    List<Next> next;
+    synchronized (this) {
+      next = List.copyOf(uses.get(key).next);
+    }
+    next.forEach(call -> call.delayed(error));
   }
 }

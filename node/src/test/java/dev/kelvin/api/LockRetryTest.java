@@ -23,10 +23,11 @@ import dev.kelvin.store.StoreConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,7 +53,7 @@ class LockRetryTest {
           requests,
           new LeaseRequests(node, requests, Duration.ofSeconds(1)),
           revision -> ResponseHeader.newBuilder().setRevision(revision).build());
-  private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+  private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
 
   @Parameter boolean campaign;
 
@@ -243,17 +244,24 @@ class LockRetryTest {
   }
 
   @Test
-  void theSecondCallKeepsTheLockIfADeletionThatTimedOutArrivesLate() throws Exception {
+  void aLaterCallKeepsTheLockIfADeletionThatTimedOutArrivesLate() throws Exception {
     new Call().giveUp();
     commitOne();
     var deletion = node.replica.lastPayload;
-    var again = new Call();
-    for (var failure : List.of(Failure.TIMEOUT, Failure.NO_LEADER)) {
+    for (var failure : List.of(Failure.TIMEOUT, Failure.NO_LEADER, Failure.TOO_MANY_REQUESTS)) {
+      var meanwhile = new Call();
       node.replica.failure = failure;
       commitOne();
+      assertEquals(failure.error().text(), meanwhile.error.text());
     }
     node.replica.failure = null;
+    var again = new Call();
     commitAll();
+    if (!again.won) {
+      // The deletion is repeated after a pause.
+      tasks.poll(10, TimeUnit.SECONDS).run();
+      commitAll();
+    }
     assertTrue(again.won);
     feed.run(CommandKind.TXN, deletion);
     assertTrue(locked());
