@@ -1,9 +1,11 @@
 package dev.kelvin.operator.children;
 
 import dev.kelvin.operator.crd.Storage;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Divides the memory limit of a container between the parts of its node, so that the node stays
@@ -16,6 +18,8 @@ import java.util.Optional;
  */
 record MemoryBudget(long heap, long memtable, long cache) {
   private static final long MIB = 1 << 20;
+  private static final String JAVA_OPTIONS = "JDK_JAVA_OPTIONS";
+  private static final Pattern HEAP_OPTION = Pattern.compile("-Xm[sx]|HeapSize=");
 
   /** Divides a limit, which is given in bytes. */
   static MemoryBudget of(long limit) {
@@ -50,8 +54,28 @@ record MemoryBudget(long heap, long memtable, long cache) {
   /** The environment variables that tell a node its budget. */
   Map<String, String> variables() {
     return Map.of(
-        "JDK_JAVA_OPTIONS", "-Xmx" + heap / MIB + "m",
-        "KELVIN_STORE_MEMTABLE_SIZE", memtable / MIB + "MiB",
-        "KELVIN_STORE_CACHE_SIZE", cache / MIB + "MiB");
+        JAVA_OPTIONS,
+        heapOption(),
+        "KELVIN_STORE_MEMTABLE_SIZE",
+        memtable / MIB + "MiB",
+        "KELVIN_STORE_CACHE_SIZE",
+        cache / MIB + "MiB");
+  }
+
+  /**
+   * Adds the heap to a user's options for the JVM, unless they size it. Returns other variables as
+   * they are.
+   */
+  EnvVar completed(EnvVar own) {
+    var options = own.getValue();
+    return JAVA_OPTIONS.equals(own.getName())
+            && options != null
+            && !HEAP_OPTION.matcher(options).find()
+        ? new EnvVar(JAVA_OPTIONS, heapOption() + " " + options, null)
+        : own;
+  }
+
+  private String heapOption() {
+    return "-Xmx" + heap / MIB + "m";
   }
 }

@@ -346,7 +346,8 @@ final class Workload {
     settings.putAll(tls);
     OptionalPort.open(effective).forEach(d -> settings.put(d.variable, "0.0.0.0:" + d.port));
     var own = Objects.requireNonNullElse(effective.pod().env(), List.<EnvVar>of());
-    MemoryBudget.of(effective).map(MemoryBudget::variables).orElse(Map.of()).entrySet().stream()
+    var budget = MemoryBudget.of(effective);
+    budget.map(MemoryBudget::variables).orElse(Map.of()).entrySet().stream()
         .filter(e -> own.stream().noneMatch(o -> e.getKey().equals(o.getName())))
         .forEach(e -> settings.putIfAbsent(e.getKey(), e.getValue()));
     List<EnvVar> environment = new ArrayList<>();
@@ -362,6 +363,7 @@ final class Workload {
     own.stream()
         .filter(e -> e.getName() == null || !settings.containsKey(e.getName()))
         .filter(e -> !"POD_NAME".equals(e.getName()))
+        .map(e -> budget.map(b -> b.completed(e)).orElse(e))
         .forEach(environment::add);
     settings.forEach(
         (name, value) ->

@@ -39,6 +39,10 @@ class MemoryBudgetTest {
     assertEquals("-Xmx1m", own.get("JDK_JAVA_OPTIONS"));
     assertEquals("8MiB", own.get("KELVIN_STORE_CACHE_SIZE"));
 
+    var other =
+        environment(limited.formatted(", pod: {env: [{name: JDK_JAVA_OPTIONS, value: -Dx=y}]}"));
+    assertEquals("-Xmx384m -Dx=y", other.get("JDK_JAVA_OPTIONS"));
+
     var inMemory = environment(limited.formatted(", storage: {ephemeral: Memory, size: 512Mi}"));
     assertEquals("-Xmx192m", inMemory.get("JDK_JAVA_OPTIONS"));
     var ofAnySize =
