@@ -1,16 +1,17 @@
 package dev.kelvin.operator.decide;
 
 import dev.kelvin.operator.facts.Answer;
+import dev.kelvin.operator.facts.NodeStatus.State;
 import dev.kelvin.operator.facts.Pod;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * Replaces a pod at once if it has an older template, is not ready and does not answer. This is how
- * a cluster recovers from a bad image, whatever operation is in progress. The cluster loses no
- * working voter, because the pod stays while the leader hears from it. If the data would be lost
- * with the pod, the other voters must be a quorum.
+ * Replaces a pod at once if it has an older template, is not ready, and does not answer or cannot
+ * join. This is how a cluster recovers from a bad image, whatever operation is in progress. The
+ * cluster loses no working voter, because the pod stays while the leader hears from it. If the data
+ * would be lost with the pod, the other voters must be a quorum.
  */
 final class BrokenPods implements Concern {
   /** How long the node of a running pod may be silent. */
@@ -29,7 +30,7 @@ final class BrokenPods implements Concern {
                     p.ordinal(),
                     p.uid(),
                     p.version(),
-                    "it does not run, and its template has changed"));
+                    "it does not work, and its template has changed"));
   }
 
   /**
@@ -37,6 +38,9 @@ final class BrokenPods implements Concern {
    * the operator's own connection.
    */
   private static boolean broken(View view, Pod pod) {
+    if (pod.node().filter(n -> n.state() == State.JOINING && !n.refusal().isEmpty()).isPresent()) {
+      return true;
+    }
     return pod.answer() instanceof Answer.Unreachable(var since)
         && (!pod.running() || Duration.between(since, view.now()).compareTo(PATIENCE) > 0);
   }

@@ -25,7 +25,7 @@ final class Operations {
   private Operations() {}
 
   static Optional<Operation> inFlight(View view) {
-    var known = view.facts().recorded().operation();
+    var known = view.facts().recorded().operation().filter(o -> !needsMoreMembers(view, o));
     // During a rolling update or a change of the volume size, the number of members stays the same.
     int size =
         known
@@ -51,6 +51,14 @@ final class Operations {
       }
     }
     return Optional.empty();
+  }
+
+  /** The only member cannot be replaced without its data, so a scale-up goes first. */
+  private static boolean needsMoreMembers(View view, Operation operation) {
+    return operation.kind() == Kind.ROLLOUT
+        && operation.members() == 1
+        && view.wanted().ephemeral()
+        && view.wanted().replicas() > 1;
   }
 
   static boolean latchesSize(Kind kind) {

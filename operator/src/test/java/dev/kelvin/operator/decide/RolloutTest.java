@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kelvin.operator.decide.Step.ClaimId;
 import dev.kelvin.operator.facts.Claim;
 import dev.kelvin.operator.facts.Member;
+import dev.kelvin.operator.facts.NodeStatus.State;
 import dev.kelvin.operator.facts.Operation;
 import dev.kelvin.operator.facts.Operation.Kind;
 import java.util.List;
@@ -141,6 +142,22 @@ class RolloutTest {
     assertEquals(0, deleted(given));
     given.ephemeral = true;
     assertEquals("DataWouldBeLost", given.waits());
+    given.operation = given.decision().operation();
+    given.replicas = 3;
+    assertEquals(Given.applyChildren(3, 0), given.step());
+  }
+
+  @Test
+  void aPodThatCannotJoinGetsTheCorrectedTemplate() {
+    var given = Given.cluster(3);
+    given.ephemeral = true;
+    given.removeMember(2);
+    given.pod(2).blank(5555);
+    given.pod(2).state = State.JOINING;
+    given.pod(2).refusal = "too old";
+    assertEquals("Joining", given.waits());
+    given.outdated(2);
+    assertEquals(2, deleted(given));
   }
 
   @Test

@@ -379,7 +379,10 @@ final class Scenario {
         step,
         operator.last.operation());
     boolean single =
-        kube.wanted.ephemeral() && raft.truth() != null && raft.truth().voters().size() == 1;
+        kube.wanted.ephemeral()
+            && kube.wanted.replicas() == 1
+            && raft.truth() != null
+            && raft.truth().voters().size() == 1;
     boolean founderGone = raft.truth() == null && founderGone();
     Checks.check(
         (founderGone && (waitsFor("DataGone") || waitsFor("PodsStarting")))
