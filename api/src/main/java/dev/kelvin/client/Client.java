@@ -38,7 +38,7 @@ public final class Client implements AutoCloseable {
   /**
    * The time limit for a connection attempt. If there are other endpoints, it is also the longest
    * silence of an endpoint that has to answer a repeatable call. An answer that is under way can
-   * take longer.
+   * take longer. That silence doubles after each round of the endpoints in which it was reached.
    */
   public static final Duration ONE_TRY = Duration.ofSeconds(2);
 
@@ -257,6 +257,7 @@ public final class Client implements AutoCloseable {
     long silentNanos = repeatable && endpoints.size() > 1 ? ONE_TRY.toNanos() : limitNanos;
     long backOff = FIRST_BACK_OFF;
     var happened = new LinkedHashMap<Endpoint, String>();
+    boolean timedOut = false;
     for (int failed = 1; ; failed++) {
       var endpoint = endpoint();
       try {
@@ -266,6 +267,7 @@ public final class Client implements AutoCloseable {
           disconnect();
           throw new UnknownOutcomeException(endpoint, e.getMessage());
         }
+        timedOut |= e.isTimeout();
         if (System.nanoTime() < deadline) {
           happened.put(endpoint, e.getMessage());
         } else {
@@ -281,6 +283,11 @@ public final class Client implements AutoCloseable {
       moveOn();
       if (failed % endpoints.size() == 0) {
         backOff = pause(backOff, deadline);
+        if (timedOut) {
+          // The request may need more time on every node.
+          silentNanos = 2 * Math.min(silentNanos, limitNanos / 2);
+          timedOut = false;
+        }
       }
       if (System.nanoTime() >= deadline || Thread.currentThread().isInterrupted()) {
         throw new NoEndpointException(inOrder(happened));
@@ -297,6 +304,10 @@ public final class Client implements AutoCloseable {
 
   /** Returns if the request can be sent again, and throws an exception otherwise. */
   private void unknown(ServerException e, boolean repeatable, Endpoint endpoint) {
+    // The leader refuses such a change of members before it is logged.
+    if (ApiError.UNHEALTHY.text().equals(e.getMessage())) {
+      throw e;
+    }
     boolean passes =
         e.code() == ServerException.UNAVAILABLE
             || e.code() == ServerException.DEADLINE_EXCEEDED

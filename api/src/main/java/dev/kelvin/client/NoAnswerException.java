@@ -55,4 +55,8 @@ final class NoAnswerException extends IOException {
   boolean notCarriedOut() {
     return notCarriedOut;
   }
+
+  boolean isTimeout() {
+    return getCause() instanceof SocketTimeoutException;
+  }
 }

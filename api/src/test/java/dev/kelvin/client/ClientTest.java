@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -273,6 +274,28 @@ class ClientTest {
     try (var client = new Client(List.of(flaky), PATIENCE)) {
       client.call(Method.RANGE, RANGE);
       assertEquals(2, asked.get());
+    }
+  }
+
+  @Test
+  void aReadThatIsSlowAtEveryEndpointSucceeds() throws Exception {
+    var slow =
+        server(
+            () -> {
+              LockSupport.parkNanos(Client.ONE_TRY.plusMillis(300).toNanos());
+              return Status.OK;
+            });
+    try (var client = new Client(List.of(slow, nobody()), PATIENCE)) {
+      assertEquals(1, client.call(Method.RANGE, RANGE).getCount());
+    }
+  }
+
+  @Test
+  void aChangeThatWouldCostTheQuorumIsRefusedAndNotOfUnknownOutcome() throws Exception {
+    var refuses = server(() -> Status.UNAVAILABLE.withDescription("etcdserver: unhealthy cluster"));
+    try (var client = new Client(List.of(refuses), PATIENCE)) {
+      assertThrows(ServerException.class, () -> client.call(Method.PUT, PUT));
+      assertEquals(1, asked.get());
     }
   }
 

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
@@ -47,6 +48,8 @@ final class Session implements AutoCloseable {
       Stream.of(List.of(ENDPOINTS, TIMEOUT, OUTPUT, HEX), TlsOptions.ALL, UserOptions.ALL)
           .flatMap(List::stream)
           .toList();
+
+  private static final Duration PAUSE = Duration.ofMillis(200);
 
   /** The output formats. */
   enum Form {
@@ -89,7 +92,9 @@ final class Session implements AutoCloseable {
     var variable = Variables.of(ENDPOINTS);
     var spelling = typed ? ENDPOINTS.name() : variable;
     var list =
-        typed ? given.text(ENDPOINTS.name()) : variables.getOrDefault(variable, "127.0.0.1:2379");
+        typed
+            ? String.join(",", given.values(ENDPOINTS.name()))
+            : variables.getOrDefault(variable, "127.0.0.1:2379");
     try {
       // As with etcdctl, a certificate means TLS for endpoints that do not say.
       endpoints = Endpoint.parseList(list, tls.isPresent());
@@ -153,6 +158,11 @@ final class Session implements AutoCloseable {
   /** The part of the timeout that is left for a command that asks more than once. */
   Duration left() {
     return Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
+  }
+
+  /** Waits a moment, before a stream that has failed is opened again. */
+  void pause() {
+    LockSupport.parkNanos(PAUSE.toNanos());
   }
 
   Form form(Form otherwise) {

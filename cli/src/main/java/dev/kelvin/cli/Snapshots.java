@@ -40,10 +40,14 @@ final class Snapshots {
           size = receive(exchange, part, session);
         } catch (Lost e) {
           session.progress("");
-          if (++failed > session.endpoints().size()) {
-            throw new FailedException(Exit.FAILURE, e.getMessage());
+          // A transfer can take longer than the timeout, so each endpoint gets its turn anyway.
+          if (++failed <= session.endpoints().size()) {
+            session.say(e.getMessage() + ", beginning anew");
+          } else if (session.left().isZero()) {
+            throw new FailedException(Exit.NO_ENDPOINT, e.getMessage());
+          } else {
+            session.pause();
           }
-          session.say(e.getMessage() + ", beginning anew");
           session.client().moveOn();
         }
       }

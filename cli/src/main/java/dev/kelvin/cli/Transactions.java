@@ -15,13 +15,14 @@ final class Transactions {
   private Transactions() {}
 
   static int run(Given given, Session session) throws IOException {
-    var response = session.client().call(Method.TXN, read(session));
+    var request = read(session);
+    var response = session.client().call(Method.TXN, request);
     if (session.form(Session.Form.PLAIN) == Session.Form.JSON) {
       var json = Json.withHeader(response.getHeader());
       content(json, response);
       session.println(json.toString());
     } else {
-      show(response, session);
+      show(request, response, session);
     }
     return response.getSucceeded() ? Exit.OK : Exit.COMPARE_FAILED;
   }
@@ -45,19 +46,26 @@ final class Transactions {
     }
   }
 
-  private static void show(TxnResponse response, Session session) throws IOException {
+  private static void show(TxnRequest request, TxnResponse response, Session session)
+      throws IOException {
     session.println(response.getSucceeded() ? "SUCCESS" : "FAILURE");
+    var asked =
+        (response.getSucceeded() ? request.getSuccessList() : request.getFailureList()).iterator();
     for (var op : response.getResponsesList()) {
+      var requested = asked.next();
       session.println("");
       switch (op.getResponseCase()) {
         case RESPONSE_PUT -> Keys.show(op.getResponsePut(), session);
         case RESPONSE_DELETE_RANGE -> Keys.show(op.getResponseDeleteRange(), session);
         case RESPONSE_RANGE -> {
+          if (requested.getRequestRange().getCountOnly()) {
+            session.println(Long.toString(op.getResponseRange().getCount()));
+          }
           for (var kv : op.getResponseRange().getKvsList()) {
             Keys.show(kv, session);
           }
         }
-        case RESPONSE_TXN -> show(op.getResponseTxn(), session);
+        case RESPONSE_TXN -> show(requested.getRequestTxn(), op.getResponseTxn(), session);
         case RESPONSE_NOT_SET -> throw new FailedException(Exit.FAILURE, "an unknown answer");
       }
     }

@@ -11,8 +11,6 @@ import dev.kelvin.proto.etcdserverpb.WatchRequest;
 import dev.kelvin.proto.etcdserverpb.WatchResponse;
 import dev.kelvin.proto.mvccpb.Event;
 import java.io.IOException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * The command {@code watch}. If its node fails, it continues at another node, from the revision
@@ -21,8 +19,6 @@ import java.util.concurrent.locks.LockSupport;
  * have the same order on all nodes.
  */
 final class Watching {
-  private static final long PAUSE = TimeUnit.MILLISECONDS.toNanos(200);
-
   private final Keys.Range range;
   private final boolean before;
   private final Session session;
@@ -66,7 +62,7 @@ final class Watching {
         }
         session.say(e.getMessage() + "; trying on");
       }
-      LockSupport.parkNanos(PAUSE);
+      session.pause();
     }
   }
 
@@ -170,7 +166,8 @@ final class Watching {
               + response.getCompactRevision());
     }
     var reason = exchange.endpoint() + " says \"" + response.getCancelReason() + "\"";
-    if (response.getCreated()) {
+    boolean isNodeFull = response.getCancelReason().contains(ApiError.TOO_MANY_REQUESTS.text());
+    if (response.getCreated() && !isNodeFull) {
       throw new FailedException(Exit.FAILURE, reason);
     }
     throw new Lost(reason, null);

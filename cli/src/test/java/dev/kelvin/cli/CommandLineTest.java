@@ -8,6 +8,7 @@ import com.google.protobuf.MessageLite;
 import dev.kelvin.proto.etcdserverpb.MoveLeaderResponse;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
 import dev.kelvin.proto.etcdserverpb.StatusResponse;
+import dev.kelvin.proto.etcdserverpb.TxnResponse;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -223,6 +224,23 @@ class CommandLineTest {
       assertEquals("Leadership transferred from 2 to 1\n", out());
       assertEquals(Exit.FAILURE, run("move-leader", "1", "--endpoints", first));
       assertEquals("kelvin: no endpoint is the leader; name all members with --endpoints", err());
+    }
+  }
+
+  @Test
+  void repeatedEndpointsAddUp() {
+    run("get", "a", "--endpoints=127.0.0.1:1", "--endpoints=127.0.0.1:2", "--timeout=500ms");
+    assertTrue(err().contains("127.0.0.1:1 ") && err().contains("127.0.0.1:2 "), err());
+  }
+
+  @Test
+  void aTransactionPrintsTheCountThatItAsksFor() throws Exception {
+    var response = TxnResponse.newBuilder().setSucceeded(true);
+    response.addResponsesBuilder().getResponseRangeBuilder().setCount(7);
+    in = new ByteArrayInputStream("\nget --prefix a --count-only".getBytes(StandardCharsets.UTF_8));
+    try (var node = node(Map.of("KV/Txn", response.build()))) {
+      assertEquals(Exit.OK, run("txn", "--endpoints", "127.0.0.1:" + node.getLocalPort()));
+      assertEquals("SUCCESS\n\n7\n", out());
     }
   }
 

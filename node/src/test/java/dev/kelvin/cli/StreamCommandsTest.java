@@ -4,12 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
+import dev.kelvin.proto.etcdserverpb.SnapshotRequest;
+import dev.kelvin.proto.etcdserverpb.SnapshotResponse;
 import dev.kelvin.proto.etcdserverpb.WatchGrpc;
 import dev.kelvin.proto.etcdserverpb.WatchRequest;
 import dev.kelvin.proto.etcdserverpb.WatchResponse;
 import dev.kelvin.proto.mvccpb.Event;
 import dev.kelvin.proto.mvccpb.KeyValue;
+import io.grpc.BindableService;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
@@ -19,13 +24,17 @@ import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-class WatchingTest {
+/** The commands that read a stream, against a server that fails. */
+class StreamCommandsTest {
   private static final long REVISION = 7;
   private static final long LATER = 20;
 
@@ -90,8 +99,8 @@ class WatchingTest {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
-  /** Watches at a server with this service until the command ends. Returns its exit code. */
-  private int watch(WatchGrpc.WatchImplBase node, String... options) throws Exception {
+  /** Runs a command against a server with this service. Returns its exit code. */
+  private int run(BindableService node, String... words) throws Exception {
     var server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(node)
@@ -99,7 +108,7 @@ class WatchingTest {
             .start();
     try {
       return Main.run(
-          Stream.concat(Stream.of("watch", "a"), Stream.of(options)).toArray(String[]::new),
+          words,
           Map.of("KELVIN_ENDPOINTS", "127.0.0.1:" + server.getPort()),
           InputStream.nullInputStream(),
           out,
@@ -112,7 +121,7 @@ class WatchingTest {
   @Test
   void aWatchContinuesElsewhereAfterWhatItHasShownAndWhatItKnowsToBeEmpty() throws Exception {
     var node = new Node();
-    assertEquals(Exit.FAILURE, watch(node, "--from-key", "--rev", "" + REVISION));
+    assertEquals(Exit.FAILURE, run(node, "watch", "a", "--from-key", "--rev", "" + REVISION));
     assertEquals(List.of(REVISION, REVISION, LATER + 1), node.starts);
     assertEquals(
         List.of("PUT", "a", "PUT", "b", "PUT", "c"),
@@ -129,8 +138,57 @@ class WatchingTest {
             return new Node().watch(answers);
           }
         };
-    assertEquals(Exit.NO_ENDPOINT, watch(node, "--timeout", "1s"));
+    assertEquals(Exit.NO_ENDPOINT, run(node, "watch", "a", "--timeout", "1s"));
     var reason = err.toString(StandardCharsets.UTF_8);
     assertTrue(reason.endsWith(" says \"waits\"\n"), reason);
+  }
+
+  @Test
+  void aWatchThatANodeHasNoRoomForIsTriedAgain() throws Exception {
+    var calls = new AtomicInteger();
+    var refusal =
+        WatchResponse.newBuilder()
+            .setCreated(true)
+            .setCanceled(true)
+            .setCancelReason(ApiError.TOO_MANY_REQUESTS.text());
+    var node =
+        new WatchGrpc.WatchImplBase() {
+          private final Node later = new Node();
+
+          @Override
+          public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> answers) {
+            if (calls.incrementAndGet() == 1) {
+              answers.onNext(refusal.build());
+              return new Node().watch(answers);
+            }
+            return later.watch(answers);
+          }
+        };
+    run(node, "watch", "a", "--from-key");
+    assertTrue(out.toString(StandardCharsets.UTF_8).contains("\nc\n"), err::toString);
+  }
+
+  @Test
+  void aSnapshotWaitsForANodeThatStarts(@TempDir Path dir) throws Exception {
+    var refusals = new AtomicInteger(3);
+    var node =
+        new MaintenanceGrpc.MaintenanceImplBase() {
+          @Override
+          public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> answers) {
+            if (refusals.getAndDecrement() > 0) {
+              answers.onError(Status.UNAVAILABLE.withDescription("starts").asRuntimeException());
+              return;
+            }
+            answers.onNext(
+                SnapshotResponse.newBuilder().setBlob(ByteString.copyFromUtf8("data")).build());
+            answers.onCompleted();
+          }
+        };
+    var file = dir.resolve("saved.db");
+    assertEquals(Exit.OK, run(node, "snapshot", "save", file.toString()), err::toString);
+    assertEquals("data", Files.readString(file));
+
+    refusals.set(Integer.MAX_VALUE);
+    assertEquals(Exit.NO_ENDPOINT, run(node, "snapshot", "save", file.toString(), "--timeout=1s"));
   }
 }
