@@ -47,12 +47,16 @@ public final class ResponseMemory {
    * give them back.
    */
   synchronized boolean tryTake(long bytes) {
-    return queue.isEmpty() && takeAhead(bytes);
+    return queue.isEmpty() && takeAhead(bytes, 0);
   }
 
-  /** As {@link #tryTake}, but ahead of the requests that wait. */
-  public synchronized boolean takeAhead(long bytes) {
-    boolean free = taken + bytes <= most;
+  /**
+   * As {@link #tryTake}, but ahead of the requests that wait.
+   *
+   * @param overdraft bytes by which the budget may be exceeded
+   */
+  public synchronized boolean takeAhead(long bytes, long overdraft) {
+    boolean free = bytes == 0 || taken + bytes <= most + overdraft;
     taken += free ? bytes : 0;
     return free;
   }

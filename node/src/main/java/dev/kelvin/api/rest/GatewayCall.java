@@ -82,6 +82,9 @@ final class GatewayCall extends ClientCall.Listener<ByteString> {
     response = request.response();
     stream = !method.getType().serverSendsOneMessage();
     repeatable = method == KVGrpc.getRangeMethod();
+    if (!repeatable) {
+      memory.allowOverdraft();
+    }
   }
 
   /**
@@ -221,6 +224,7 @@ final class GatewayCall extends ClientCall.Listener<ByteString> {
     } else {
       // Whether the call succeeds is known only at its end.
       answer = text;
+      memory.trim();
     }
   }
 

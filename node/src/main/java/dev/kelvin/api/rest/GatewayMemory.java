@@ -3,6 +3,7 @@ package dev.kelvin.api.rest;
 import dev.kelvin.api.ResponseMemory;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -21,16 +22,25 @@ final class GatewayMemory {
   /** Bytes out of the budget. Some of them may not be held yet. */
   private long taken;
 
-  private boolean closed;
+  private long overdraft;
+  private volatile boolean closed;
 
   GatewayMemory(ResponseMemory budget) {
     this.budget = budget;
   }
 
+  /**
+   * Lets the call exceed the budget by a quarter. This is for a response that cannot wait, because
+   * those that can wait may take the whole budget.
+   */
+  synchronized void allowOverdraft() {
+    overdraft = budget.most() / 4;
+  }
+
   /** Takes memory for more bytes. Returns false if there is none, or if the call is over. */
   synchronized boolean take(long bytes) {
     long more = Math.max(0, held + bytes - FREE - taken);
-    if (closed || !budget.takeAhead(more)) {
+    if (closed || !budget.takeAhead(more, overdraft)) {
       return false;
     }
     held += bytes;
@@ -60,7 +70,8 @@ final class GatewayMemory {
           reserve(needed);
           turn.complete(true);
         };
-    if (needed <= budget.most() && budget.take(needed, request, turn::isDone, granted)) {
+    BooleanSupplier gone = () -> closed || turn.isDone();
+    if (needed <= budget.most() && budget.take(needed, request, gone, granted)) {
       turn.completeOnTimeout(false, WAIT_SECONDS, TimeUnit.SECONDS);
     } else {
       turn.complete(false);
@@ -85,6 +96,16 @@ final class GatewayMemory {
   /** Whether the call has its {@link #share} already. */
   synchronized boolean hasShare() {
     return taken >= share();
+  }
+
+  /** Gives back what the call has waited for and does not need. */
+  void trim() {
+    long surplus;
+    synchronized (this) {
+      surplus = taken - Math.max(0, held - FREE);
+      taken -= surplus;
+    }
+    budget.giveBack(surplus);
   }
 
   /** Gives back everything. */

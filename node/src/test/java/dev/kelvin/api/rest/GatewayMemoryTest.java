@@ -32,6 +32,29 @@ class GatewayMemoryTest {
   }
 
   @Test
+  void aResponseThatCannotWaitFindsSomeMemoryAfterTheOthersTookAll() {
+    assertTrue(first.take(budget.most() + SHORT));
+    assertFalse(second.take(4 * SHORT));
+    second.allowOverdraft();
+    assertTrue(second.take(4 * SHORT));
+    assertFalse(second.take(LONG));
+    assertTrue(new GatewayMemory(budget).take(SHORT), "a short call");
+  }
+
+  @Test
+  void aCallThatNeedsLessThanItWaitedForLetsTheNextOneBegin() {
+    first.await(LONG, 0, _ -> {});
+    second.await(LONG, 0, answers::add);
+    assertTrue(first.take(3 * SHORT));
+    assertEquals(List.of(), answers);
+    first.trim();
+    assertEquals(List.of(true), answers);
+    first.close();
+    second.close();
+    assertEquals(0, budget.taken());
+  }
+
+  @Test
   void aShortCallNeverWaits() {
     assertTrue(first.take(LONG));
     second.await(SHORT, 0, answers::add);
@@ -46,10 +69,14 @@ class GatewayMemoryTest {
   }
 
   @Test
-  void aClientThatLeavesWhileItWaitsTakesNoMemory() {
+  void aClientThatLeavesWhileItWaitsHoldsUpNobodyAndTakesNoMemory() {
     assertTrue(first.take(LONG));
-    second.await(LONG, 0, answers::add);
+    second.await(LONG, 0, _ -> {});
+    var third = new GatewayMemory(budget);
+    third.await(3 * SHORT, 0, answers::add);
     second.close();
+    assertEquals(List.of(true), answers);
+    third.close();
     first.close();
     assertEquals(0, budget.taken());
   }
