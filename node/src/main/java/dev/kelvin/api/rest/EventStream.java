@@ -125,19 +125,16 @@ final class EventStream extends OutboundQueue<EventStream.Item> implements Watch
    * longer read the keys. Called on the executor.
    */
   void heartbeat() {
+    boolean full = response.writeQueueFull();
     var lost = refusal.get();
-    if (lost != null) {
+    if (full && ++missedHeartbeats >= PATIENCE) {
+      disconnect.run();
+    } else if (lost != null) {
       end(lost);
-      return;
+    } else if (!full) {
+      stream.progressDue();
+      add(": heartbeat\n\n");
     }
-    if (response.writeQueueFull()) {
-      if (++missedHeartbeats >= PATIENCE) {
-        disconnect.run();
-      }
-      return;
-    }
-    stream.progressDue();
-    add(": heartbeat\n\n");
   }
 
   /**

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.api.FakeNode;
+import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.mvccpb.Event;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import io.vertx.core.Promise;
@@ -19,6 +20,7 @@ class EventStreamTest {
   private final List<Promise<Void>> pieces = new ArrayList<>();
 
   private int disconnections;
+  private ApiError refusal;
 
   /** The response to a client that reads only when a test says so. */
   private final HttpServerResponse response =
@@ -40,7 +42,7 @@ class EventStreamTest {
 
   /** Returns a stream that has written one event. */
   private EventStream told(String value) {
-    var stream = new EventStream(response, () -> disconnections++, Runnable::run, () -> null, 0);
+    var stream = new EventStream(response, () -> disconnections++, Runnable::run, () -> refusal, 0);
     stream.begin(new FakeNode().member().orElseThrow().watches().open(stream).orElseThrow());
     var kv =
         KeyValue.newBuilder()
@@ -58,6 +60,17 @@ class EventStreamTest {
     stream.endIfStuck(false);
     assertEquals(0, disconnections);
     stream.endIfStuck(true);
+    assertEquals(1, disconnections);
+  }
+
+  @Test
+  void aClientThatReadsNothingIsDisconnectedAlsoIfItHasLostItsRight() {
+    var stream = told("v");
+    refusal = ApiError.PERMISSION_DENIED;
+    for (int i = 0; i < 4; i++) {
+      assertEquals(0, disconnections);
+      stream.heartbeat();
+    }
     assertEquals(1, disconnections);
   }
 
