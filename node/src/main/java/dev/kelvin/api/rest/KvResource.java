@@ -73,7 +73,7 @@ public class KvResource {
             .build();
     return ResourceExchange.ask(
         http,
-        requests.access(),
+        requests,
         exchange -> requests.range(request, exchange),
         outcome -> got(range(outcome), key, conditions, json));
   }
@@ -194,7 +194,7 @@ public class KvResource {
   private Uni<Response> put(HttpServerRequest http, PutRequest put, long ttl) {
     return ResourceExchange.ask(
         http,
-        requests.access(),
+        requests,
         exchange -> {
           if (ttl == 0) {
             requests.put(put, put.toByteArray(), exchange);
@@ -211,7 +211,7 @@ public class KvResource {
     var granted = new AtomicLong();
     return ResourceExchange.ask(
         http,
-        requests.access(),
+        requests,
         exchange -> {
           if (ttl == 0) {
             conditional.send(RequestOp.newBuilder().setRequestPut(put), requests, exchange);
@@ -293,7 +293,7 @@ public class KvResource {
     if (conditions.none()) {
       return ResourceExchange.ask(
           http,
-          requests.access(),
+          requests,
           exchange -> requests.delete(deletion, deletion.toByteArray(), exchange),
           outcome -> {
             if (!(outcome instanceof Outcome.Done(DeleteRangeResponse response))) {
@@ -308,7 +308,7 @@ public class KvResource {
     var write = RequestOp.newBuilder().setRequestDeleteRange(deletion);
     return ResourceExchange.ask(
         http,
-        requests.access(),
+        requests,
         exchange -> conditional.send(write, requests, exchange),
         outcome -> {
           var done = txn(outcome);

@@ -76,7 +76,7 @@ public class ListResource {
             .build();
     return ResourceExchange.ask(
         http,
-        requests.access(),
+        requests,
         exchange -> requests.page(request, PAGE_BYTES, exchange),
         outcome -> {
           if (outcome instanceof Outcome.Done(RangeResponse page)) {
@@ -144,7 +144,7 @@ public class ListResource {
         DeleteRangeRequest.newBuilder().setKey(range.from()).setRangeEnd(range.end()).build();
     return ResourceExchange.ask(
         http,
-        requests.access(),
+        requests,
         exchange -> requests.delete(request, request.toByteArray(), exchange),
         outcome -> {
           if (outcome instanceof Outcome.Done(DeleteRangeResponse response)) {

@@ -1,7 +1,7 @@
 package dev.kelvin.api.rest;
 
-import dev.kelvin.api.Access;
 import dev.kelvin.api.Exchange;
+import dev.kelvin.api.RequestHandler;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
@@ -23,10 +23,10 @@ final class ResourceExchange {
 
   static Uni<Response> ask(
       HttpServerRequest http,
-      Access access,
+      RequestHandler requests,
       Consumer<Exchange> request,
       Function<Outcome, Response> response) {
-    return ask(http, access, request, response, error -> Problem.of(error).response());
+    return ask(http, requests, request, response, error -> Problem.of(error).response());
   }
 
   /**
@@ -36,7 +36,7 @@ final class ResourceExchange {
    */
   static Uni<Response> ask(
       HttpServerRequest http,
-      Access access,
+      RequestHandler requests,
       Consumer<Exchange> request,
       Function<Outcome, Response> response,
       Function<ApiError, Response> refusal) {
@@ -45,19 +45,20 @@ final class ResourceExchange {
             emitter -> {
               var executor = RequestEventLoop.current();
               Consumer<ApiError> refused = error -> emitter.complete(refusal.apply(error));
-              HttpCallers.find(
-                  http,
-                  access,
-                  executor,
-                  caller ->
-                      request.accept(
-                          new HttpExchange(
-                              http,
-                              executor,
-                              caller,
-                              outcome -> emitter.complete(response.apply(outcome)),
-                              refused)),
-                  refused);
+              new CallerLookup(
+                      http,
+                      requests,
+                      executor,
+                      caller ->
+                          request.accept(
+                              new HttpExchange(
+                                  http,
+                                  executor,
+                                  caller,
+                                  outcome -> emitter.complete(response.apply(outcome)),
+                                  refused)),
+                      refused)
+                  .start();
             });
   }
 

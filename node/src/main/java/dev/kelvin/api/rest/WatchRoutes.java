@@ -132,12 +132,13 @@ public class WatchRoutes {
     }
     // The client may watch from a revision that does not exist yet, but not go on from one.
     boolean known = start == from || heard <= member().reader().revision();
-    HttpCallers.find(
-        http,
-        requests.access(),
-        RequestEventLoop.current(),
-        caller -> check(context, new Wanted(watch, heartbeat, caller), known),
-        refusal -> refuse(context, Problem.of(refusal)));
+    new CallerLookup(
+            http,
+            requests,
+            RequestEventLoop.current(),
+            caller -> check(context, new Wanted(watch, heartbeat, caller), known),
+            refusal -> refuse(context, Problem.of(refusal)))
+        .start();
   }
 
   /** What a client asks for. */

@@ -1,14 +1,18 @@
 package dev.kelvin.api.rest;
 
-import dev.kelvin.api.Access;
+import dev.kelvin.api.InnerExchange;
 import dev.kelvin.api.MemoryBudget;
+import dev.kelvin.api.RequestHandler;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Authenticator;
 import dev.kelvin.login.Caller;
+import dev.kelvin.proto.etcdserverpb.RangeResponse;
+import dev.kelvin.proto.users.User;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -17,35 +21,51 @@ import java.util.function.Consumer;
  * Authorization}: a token, with or without {@code Bearer} before it, or {@code Basic} with a name
  * and a password.
  */
-final class HttpCallers {
+final class CallerLookup {
   private static final String BEARER = "Bearer ";
   private static final String BASIC = "Basic ";
 
   /** For the bodies of requests whose passwords wait to be checked. */
   private static final MemoryBudget BODIES = new MemoryBudget(32 << 20);
 
-  private HttpCallers() {}
+  private final HttpServerRequest http;
+  private final RequestHandler requests;
+  private final Executor executor;
+  private final Consumer<Caller> next;
+  private final Consumer<ApiError> refused;
+
+  /** Bytes that were taken from {@link #BODIES}. */
+  private long body;
 
   /**
-   * Passes the client on. A password is checked first.
-   *
    * @param executor runs what follows the check of a password
    * @param refused gets the reason if the password cannot be right, or cannot be checked now
    */
-  static void find(
+  CallerLookup(
       HttpServerRequest http,
-      Access access,
+      RequestHandler requests,
       Executor executor,
       Consumer<Caller> next,
       Consumer<ApiError> refused) {
+    this.http = http;
+    this.requests = requests;
+    this.executor = executor;
+    this.next = next;
+    this.refused = refused;
+  }
+
+  /** Passes the client on. A password is checked first. */
+  void start() {
     var sent = http.getHeader(HttpHeaders.AUTHORIZATION);
-    if (sent == null || !access.isOn()) {
+    if (sent == null) {
       next.accept(Caller.NOBODY);
-    } else if (startsWith(sent, BASIC)) {
-      login(http, sent.substring(BASIC.length()), access, executor, next, refused);
-    } else {
+    } else if (!startsWith(sent, BASIC)) {
       var token = startsWith(sent, BEARER) ? sent.substring(BEARER.length()) : sent;
       next.accept(new Caller.Token(token.strip()));
+    } else if (requests.access().isOn()) {
+      login(sent.substring(BASIC.length()));
+    } else {
+      next.accept(Caller.NOBODY);
     }
   }
 
@@ -54,13 +74,7 @@ final class HttpCallers {
     return sent.regionMatches(true, 0, scheme, 0, scheme.length());
   }
 
-  private static void login(
-      HttpServerRequest http,
-      String credentials,
-      Access access,
-      Executor executor,
-      Consumer<Caller> next,
-      Consumer<ApiError> refused) {
+  private void login(String credentials) {
     String text;
     try {
       text = new String(Base64.getDecoder().decode(credentials.strip()), StandardCharsets.UTF_8);
@@ -73,17 +87,23 @@ final class HttpCallers {
       refused.accept(ApiError.WRONG_PASSWORD);
       return;
     }
-    long body = http.bytesRead();
-    if (!BODIES.take(body)) {
+    body = http.bytesRead();
+    if (BODIES.take(body)) {
+      check(text.substring(0, colon), text.substring(colon + 1));
+    } else {
       refused.accept(ApiError.TOO_MANY_REQUESTS);
-      return;
     }
+  }
+
+  private void check(String name, String password) {
+    var access = requests.access();
+    var known = access.state().user(name);
     access
         .authenticator()
         .login(
             access::state,
-            text.substring(0, colon),
-            text.substring(colon + 1),
+            name,
+            password,
             new Authenticator.Receiver<>() {
               @Override
               public void done(Caller.LoggedIn user) {
@@ -93,8 +113,11 @@ final class HttpCallers {
 
               @Override
               public void refused(ApiError refusal) {
-                BODIES.giveBack(body);
-                executor.execute(() -> refused.accept(refusal));
+                if (refusal.equals(ApiError.WRONG_PASSWORD)) {
+                  catchUp(name, password, known);
+                } else {
+                  refuse(refusal);
+                }
               }
 
               @Override
@@ -102,5 +125,28 @@ final class HttpCallers {
                 return http.response().closed();
               }
             });
+  }
+
+  /**
+   * Checks a password again if this node had not applied the latest change of its user.
+   *
+   * @param known the user as this node knew it; null if it knew none
+   */
+  private void catchUp(String name, String password, User known) {
+    requests.barrier(
+        new InnerExchange<>(executor, Caller.NOBODY, RangeResponse.class, _ -> {}, this::refuse),
+        () -> {
+          if (Objects.equals(known, requests.access().state().user(name))) {
+            refuse(ApiError.WRONG_PASSWORD);
+          } else {
+            check(name, password);
+          }
+        });
+  }
+
+  /** Ends a login that holds its body. Any thread. */
+  private void refuse(ApiError refusal) {
+    BODIES.giveBack(body);
+    executor.execute(() -> refused.accept(refusal));
   }
 }
