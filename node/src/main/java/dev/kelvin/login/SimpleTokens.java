@@ -54,7 +54,7 @@ final class SimpleTokens implements Tokens {
 
   private final long ttlMillis;
   private final LongSupplier clock;
-  private final RecentMap<String, Session> sessions = new RecentMap<>(REMEMBERED);
+  private final RecentMap<String, Session> sessions = new RecentMap<>(2 * REMEMBERED);
 
   /**
    * @param clock tells the time in milliseconds since 1970

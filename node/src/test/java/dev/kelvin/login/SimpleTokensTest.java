@@ -7,6 +7,7 @@ import dev.kelvin.auth.AuthState;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.auth.Users;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,19 @@ class SimpleTokensTest {
     assertEquals(Principal.UNIDENTIFIED, tokens().identify(token, STATE), "unknown to this node");
     clock.addAndGet(TTL_MILLIS + 1);
     assertEquals(Principal.UNIDENTIFIED, tokens.identify(token, STATE));
+  }
+
+  @Test
+  void theUsesOfSixteenThousandTokensAreRemembered() {
+    var all = new ArrayList<String>();
+    for (int i = 0; i < 16_000; i++) {
+      clock.incrementAndGet();
+      all.add(issue("ann", "hash of ann"));
+    }
+    for (int round = 0; round < 4; round++) {
+      clock.addAndGet(TTL_MILLIS / 2);
+      all.forEach(each -> assertEquals(ANN, tokens.identify(each, STATE)));
+    }
   }
 
   @Test
