@@ -160,6 +160,11 @@ public record Credential(List<X509Certificate> chain, PrivateKey key) {
     return factory.getKeyManagers();
   }
 
+  /** The time from which the certificate is valid. */
+  public Instant start() {
+    return chain.getFirst().getNotBefore().toInstant();
+  }
+
   /** The time at which the first certificate of the chain expires. */
   public Instant end() {
     return chain.stream()

@@ -88,6 +88,11 @@ record TlsContexts(
         forNetty(settings, context(shown, nodes), true, ClientAuth.NONE, HTTP_2));
   }
 
+  /** The time from which both certificates are valid. */
+  Instant start() {
+    return credential.start().isAfter(shown.start()) ? credential.start() : shown.start();
+  }
+
   /** The time at which the first certificate expires. */
   Instant end() {
     return credential.end().isBefore(shown.end()) ? credential.end() : shown.end();

@@ -105,6 +105,9 @@ final class TlsFiles implements AutoCloseable {
     if (next.end().isBefore(now) && end().isAfter(now)) {
       throw new IOException(firstToExpire(next) + " expired at " + next.end());
     }
+    if (next.start().isAfter(now) && end().isAfter(now)) {
+      throw new IOException("the new certificate is not valid before " + next.start());
+    }
     contexts = next;
     known = versions;
     problem = "";

@@ -43,6 +43,7 @@ public final class TestCa {
   private final ContentSigner signer;
   private final Path file;
   private int serialNumber;
+  private Instant start = Instant.now().minus(MONTH);
 
   public TestCa(Path directory, String name)
       throws GeneralSecurityException, IOException, OperatorCreationException {
@@ -62,6 +63,11 @@ public final class TestCa {
   /** The file with the certificate of this CA. */
   public Path file() {
     return file;
+  }
+
+  /** Sets the time from which the next certificates are valid. */
+  public void startAt(Instant time) {
+    start = time;
   }
 
   /** Issues a certificate for a host of this name, and for 127.0.0.1. */
@@ -110,14 +116,13 @@ public final class TestCa {
   private Path certify(
       String host, PublicKey key, Duration validity, boolean authority, GeneralName... names)
       throws IOException {
-    var now = Instant.now();
     serialNumber++;
     var certificate =
         new JcaX509v3CertificateBuilder(
             name,
             BigInteger.valueOf(serialNumber),
-            Date.from(now.minus(MONTH)),
-            Date.from(now.plus(validity)),
+            Date.from(start),
+            Date.from(Instant.now().plus(validity)),
             new X500Principal("CN=" + host),
             key);
     certificate.addExtension(Extension.basicConstraints, true, new BasicConstraints(authority));

@@ -129,11 +129,7 @@ final class TlsFacts {
   private static Certificates certificates(
       CertificateFiles files, Authorities authorities, String origin) {
     var credential = files.credential();
-    return new Certificates(
-        authorities.digests(),
-        origin,
-        credential.chain().getFirst().getNotBefore().toInstant(),
-        credential.end());
+    return new Certificates(authorities.digests(), origin, credential.start(), credential.end());
   }
 
   /** Whether all nodes with TLS that answer use the certificate that their pods mount. */
