@@ -302,8 +302,13 @@ final class Rounds {
     }
     var annotations = seen.cluster().getMetadata().getAnnotations();
     var allowed = annotations == null ? null : annotations.get(Upgrades.ANNOTATION);
-    return upgrades
-        .ask(where, children.version(), allowed, now)
+    var effective = Effective.of(seen.cluster());
+    // Such a cluster would be stuck, and hold up the upgrades of the others.
+    var reason =
+        effective.ephemeral() && effective.replicas() == 1
+            ? Optional.of("waits for replicas: 3, because the only member would lose its data")
+            : upgrades.ask(where, children.version(), allowed, now);
+    return reason
         .map(why -> "runs %s; %s %s".formatted(present.get(), seen.image(), why))
         .orElse("");
   }

@@ -29,6 +29,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RoundsTest {
   private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
@@ -125,6 +127,30 @@ class RoundsTest {
     rounds.run("shop", "demo", List.of(), course);
     var applied = writes("PATCH " + set).getFirst().body();
     assertEquals("kelvin:1.2.3", applied.at("/spec/template/spec/containers/0/image").asText());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, kelvin:1.0.0", "3, kelvin:1.2.3"})
+  void anEphemeralClusterIsUpgradedOnlyIfItsDataSurvive(int replicas, String image)
+      throws InterruptedException {
+    var set = "/apis/apps/v1/namespaces/shop/statefulsets/demo";
+    api.put(
+        set,
+        """
+        apiVersion: apps/v1
+        kind: StatefulSet
+        metadata:
+          name: demo
+          namespace: shop
+          uid: s-1
+          ownerReferences: [{uid: u-1, name: demo, kind: KvCluster, apiVersion: kelvin.dev/v1alpha1}]
+        spec: {replicas: 1, template: {spec: {containers: [{name: kelvin, image: "kelvin:1.0.0"}]}}}
+        """);
+    cluster("}\nspec: {replicas: %d, storage: {ephemeral: Memory}}".formatted(replicas));
+    now = now.plusSeconds(60);
+    rounds.run("shop", "demo", List.of(), course);
+    var applied = writes("PATCH " + set).getFirst().body();
+    assertEquals(image, applied.at("/spec/template/spec/containers/0/image").asText());
   }
 
   /** Only the status that the first release left says that the pods are as specified. */
