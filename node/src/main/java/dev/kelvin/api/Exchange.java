@@ -62,7 +62,10 @@ public interface Exchange {
     return 0;
   }
 
-  /** Counts a response as {@link #unread} before it exists. Must be called on the executor. */
+  /**
+   * Counts a response as {@link #unread} before it exists. The number replaces an earlier one of
+   * this request. Must be called on the executor.
+   */
   default void expect(int bytes) {}
 
   /**

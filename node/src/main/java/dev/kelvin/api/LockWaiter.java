@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  *
  * <p>Confined to the executor of its exchange.
  */
-final class LockWaiter implements SharedLockKeys.Next {
+final class LockWaiter implements SharedLockKeys.Successor {
   /** Time until a deletion is repeated that this node had no capacity for. */
   private static final long PAUSE_MILLIS = 100;
 

@@ -18,7 +18,7 @@ import java.util.Set;
  */
 final class SharedLockKeys {
   /** A call that waits for the deletion of its key. The methods are called on any thread. */
-  interface Next {
+  interface Successor {
     /** The call can try to join again. */
     void deleted();
 
@@ -36,7 +36,7 @@ final class SharedLockKeys {
     long settledRevision;
 
     /** Calls that wait for the deletion of the key; null unless that is in progress. */
-    Set<Next> next;
+    Set<Successor> successors;
   }
 
   private final Map<ByteString, Use> uses = new HashMap<>();
@@ -46,10 +46,10 @@ final class SharedLockKeys {
    *
    * @return false while the key is being deleted
    */
-  synchronized boolean join(ByteString key, Next call) {
+  synchronized boolean join(ByteString key, Successor call) {
     var use = uses.computeIfAbsent(key, _ -> new Use());
-    if (use.next != null) {
-      use.next.add(call);
+    if (use.successors != null) {
+      use.successors.add(call);
       return false;
     }
     use.calls++;
@@ -57,10 +57,10 @@ final class SharedLockKeys {
   }
 
   /** Forgets a call that could not join. */
-  synchronized void withdraw(ByteString key, Next call) {
+  synchronized void withdraw(ByteString key, Successor call) {
     var use = uses.get(key);
-    if (use != null && use.next != null) {
-      use.next.remove(call);
+    if (use != null && use.successors != null) {
+      use.successors.remove(call);
     }
   }
 
@@ -92,7 +92,7 @@ final class SharedLockKeys {
       uses.remove(key);
       return 0;
     }
-    use.next = new HashSet<>();
+    use.successors = new HashSet<>();
     return use.ownedRevision;
   }
 
@@ -102,15 +102,15 @@ final class SharedLockKeys {
     synchronized (this) {
       use = uses.remove(key);
     }
-    use.next.forEach(Next::deleted);
+    use.successors.forEach(Successor::deleted);
   }
 
   /** The deletion of a key has failed, and is repeated. */
   void delayed(ByteString key, ApiError error) {
-    List<Next> next;
+    List<Successor> successors;
     synchronized (this) {
-      next = List.copyOf(uses.get(key).next);
+      successors = List.copyOf(uses.get(key).successors);
     }
-    next.forEach(call -> call.delayed(error));
+    successors.forEach(call -> call.delayed(error));
   }
 }
