@@ -231,6 +231,18 @@ enum EtcdFlag {
   /** Describes the flag for the parser. The help text has only the flags with an effect. */
   Option parsed() {
     var help = option == null ? "" : "Sets " + option.option() + " of kelvin server.";
-    return form.isEmpty() ? Option.flag(flag(), help) : Option.value(flag(), form, help);
+    return Option.value(flag(), form, help);
+  }
+
+  /** Returns a value with Kelvin's words for yes and no. etcd takes more, such as True and 1. */
+  String normalized(String value) {
+    if (!form.isEmpty()) {
+      return value;
+    }
+    return switch (value.toLowerCase(Locale.ROOT)) {
+      case "1", "t", "true" -> "true";
+      case "0", "f", "false" -> "false";
+      default -> value;
+    };
   }
 }

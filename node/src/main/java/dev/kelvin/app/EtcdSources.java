@@ -73,7 +73,8 @@ final class EtcdSources {
     EtcdFlag.byKey(key).ifPresentOrElse(flag -> add(flag, name, value), () -> unused.add(name));
   }
 
-  private void add(EtcdFlag flag, String name, Value value) {
+  private void add(EtcdFlag flag, String name, Value written) {
+    var value = new Value(flag.normalized(written.text()), written.spelling());
     if (flag.isHarmless(value.text())) {
       // It still takes precedence over the environment.
       values.remove(flag);

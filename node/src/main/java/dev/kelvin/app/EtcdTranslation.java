@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -98,18 +97,6 @@ final class EtcdTranslation {
         }
         yield text.strip();
       }
-      // Ansible writes True, and etcd also takes single characters.
-      case CLIENT_CERT_AUTH,
-          PEER_CLIENT_CERT_AUTH,
-          PEER_SKIP_CLIENT_SAN_VERIFICATION,
-          AUTO_TLS,
-          PEER_AUTO_TLS,
-          ENABLE_GRPC_GATEWAY ->
-          switch (text.toLowerCase(Locale.ROOT)) {
-            case "1", "t" -> "true";
-            case "0", "f" -> "false";
-            default -> text.toLowerCase(Locale.ROOT);
-          };
       // For numbers out of range, etcd takes its defaults, which are Kelvin's, too.
       case AUTH_TOKEN_TTL -> text.equals("0") ? ServerOption.AUTH_TOKEN_TTL.standard() : text;
       case BCRYPT_COST ->

@@ -17,6 +17,8 @@ final class NodeStarter {
 
   static NodeFactory factory() {
     return options -> {
+      // An etcd keeps its certificates where this node would write its own.
+      DataDirectory.refuseEtcd(options.dataDir());
       var tls = TlsOfPorts.open(options);
       var authenticator = authenticator(options);
       // A replica that cannot continue must end at once, because its state may be wrong from now

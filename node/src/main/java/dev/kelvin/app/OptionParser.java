@@ -78,7 +78,8 @@ final class OptionParser {
               + spelling(ServerOption.JOIN)
               + " contradict each other: a node either founds a cluster or joins one");
     }
-    if (initial.isPresent() && (bootstrap || !join.isEmpty())) {
+    boolean alone = initial.filter(InitialCluster::isAlone).isPresent();
+    if (initial.isPresent() && (bootstrap && !alone || !join.isEmpty())) {
       throw new OptionException(
           spelling(ServerOption.INITIAL_CLUSTER)
               + " decides which node founds the cluster and which ones join it; leave "
@@ -93,8 +94,7 @@ final class OptionParser {
         get(ServerOption.ENABLE_GRPC_GATEWAY, OptionParser::bool),
         advertisedAddresses(listenAddresses, initial, clientTls, peerTls),
         bootstrap,
-        !values.get(ServerOption.SINGLE_NODE).text().isEmpty()
-            || initial.filter(InitialCluster::isAlone).isPresent(),
+        !values.get(ServerOption.SINGLE_NODE).text().isEmpty() || alone && !bootstrap,
         initial.map(InitialCluster::toJoin).orElse(join),
         initial.map(InitialCluster::toFoundFor).orElse(List.of()),
         get(ServerOption.EXIT_WHEN_REMOVED, OptionParser::bool),

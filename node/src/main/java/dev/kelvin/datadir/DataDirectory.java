@@ -74,8 +74,10 @@ public final class DataDirectory implements AutoCloseable {
   /**
    * Refuses the directory of an etcd member. To found a cluster there would look like a start
    * without any data, and etcd would find files that it does not know.
+   *
+   * @throws StartException if the directory is that of an etcd member
    */
-  private static void refuseEtcd(Path path) {
+  public static void refuseEtcd(Path path) {
     if (Files.exists(path.resolve("member").resolve("snap"))
         && Files.notExists(path.resolve(IDENTITY))) {
       throw new StartException(

@@ -141,9 +141,20 @@ class EtcdCommandTest {
 
   @ParameterizedTest
   @CsvSource({"1, true", "True, true", "0, false", "F, false"})
-  void aVariableCanSayYesAndNoInEtcdsWords(String word, boolean expected) {
+  void aFlagAndAVariableCanSayYesAndNoInEtcdsWords(String word, boolean expected) {
+    assertEquals(expected, options("--enable-grpc-gateway=" + word).grpcGateway());
+    environment.put("ETCD_FORCE_NEW_CLUSTER", "0");
     environment.put("ETCD_ENABLE_GRPC_GATEWAY", word);
     assertEquals(expected, options("").grpcGateway());
+  }
+
+  @Test
+  void aNodeOfItsOwnCanBeFoundedFromASnapshot() throws Exception {
+    environment.put("KELVIN_FROM_SNAPSHOT", file(""));
+    environment.put("KELVIN_BOOTSTRAP", "true");
+    var options = options("");
+    assertTrue(options.bootstrap());
+    assertTrue(options.restoration().isPresent());
   }
 
   @Test

@@ -1,11 +1,13 @@
 package dev.kelvin.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.checker.process.NodeProcess;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,9 +29,13 @@ class LauncherIT {
   private static Said run(String javaOptions, String... arguments) throws Exception {
     var command = new ArrayList<>(List.of(NodeProcess.KELVIN.toString()));
     command.addAll(List.of(arguments));
-    var builder = NodeProcess.command(command).redirectErrorStream(true);
+    var builder = NodeProcess.command(command);
     builder.environment().put("KELVIN_JAVA_OPTS", javaOptions);
-    var process = builder.start();
+    return run(builder);
+  }
+
+  private static Said run(ProcessBuilder builder) throws Exception {
+    var process = builder.redirectErrorStream(true).start();
     var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertTrue(process.waitFor(30, TimeUnit.SECONDS), "hangs");
     return new Said(process.exitValue(), output);
@@ -44,6 +50,31 @@ class LauncherIT {
       var other = run(CACHE_REQUIRED + " -XX:-UseCompressedClassPointers", program, "--help");
       assertNotEquals(0, other.exit, "the cache is not checked: " + other.output);
     }
+  }
+
+  @Test
+  void worksThroughALinkToItsDirectoryAndWithoutALocale() throws Exception {
+    var bin =
+        Files.createSymbolicLink(
+            dir.resolve("bin"), NodeProcess.KELVIN.toAbsolutePath().getParent());
+    // The shell spells the name, because this JVM may have no locale either.
+    var script = "LC_ALL=C \"$0\" snapshot status \"$(printf 'm\\303\\274nchen.db')\"";
+    var said = run(NodeProcess.command(List.of("sh", "-c", script, bin + "/kelvin")));
+    assertTrue(said.output.matches("kelvin: .*m\u00fcnchen.db.*\n"), said.output);
+  }
+
+  @Test
+  void aRefusedStartWritesNoCertificateIntoTheDirectoryOfAnEtcd() throws Exception {
+    Files.createDirectories(dir.resolve("member/snap"));
+    var said =
+        run(
+            "",
+            "etcd",
+            "--data-dir=" + dir,
+            "--auto-tls",
+            "--listen-client-urls=https://127.0.0.1:1");
+    assertTrue(said.output.contains("holds an etcd member"), said.output);
+    assertFalse(Files.exists(dir.resolve("fixtures")));
   }
 
   @Test
