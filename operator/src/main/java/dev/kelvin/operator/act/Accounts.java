@@ -168,12 +168,14 @@ final class Accounts {
     try {
       logIn(user);
     } catch (AdminException e) {
-      if (!e.is(ApiError.WRONG_PASSWORD)) {
+      if (e.is(ApiError.WRONG_PASSWORD)) {
+        // etcd accepts a new password also for a user that was added without one, and ignores it.
+        logIn(seen.login().orElseThrow());
+        renew(user);
+      } else if (e.isFinal()) {
         throw e;
       }
-      // etcd accepts a new password also for a user that was added without one, and ignores it.
-      logIn(seen.login().orElseThrow());
-      renew(user);
+      // Otherwise other logins of the user were in the way. The next reading checks it again.
     }
   }
 

@@ -236,6 +236,7 @@ final class Rounds {
     var outcome = new Outcome(seen.cluster(), facts.recorded());
     try {
       outcome = actor.act(seen, facts, decision, now);
+      course.memory.done(step);
       done(course, where, seen.cluster(), facts, step, now);
     } catch (AdminException e) {
       metrics.counter("kelvin.operator.refusals").increment();

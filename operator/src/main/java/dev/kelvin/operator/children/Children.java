@@ -136,6 +136,10 @@ public record Children(String repository, String version, String namespace) {
         .withMetadata(
             new ObjectMetaBuilder(meta(cluster, names(cluster).password(user)))
                 .withOwnerReferences(List.of())
+                // Argo CD takes an object with the label of its application and no owner for its
+                // own.
+                .addToAnnotations("argocd.argoproj.io/sync-options", "Prune=false,Delete=false")
+                .addToAnnotations("argocd.argoproj.io/compare-options", "IgnoreExtraneous")
                 .build())
         .withType("kubernetes.io/basic-auth")
         .withStringData(Map.of("username", user, "password", password))

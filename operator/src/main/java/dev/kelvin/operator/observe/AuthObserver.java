@@ -100,10 +100,10 @@ final class AuthObserver {
               status.getAuthRevision(),
               memory.isRootLocked(status.getEnabled()) ? passwords.withoutRoot() : passwords,
               names(declared, recorded));
-      var known = memory.auth(version);
+      var known = memory.auth(version, now);
       return known.isPresent()
           ? known.get()
-          : memory.keep(version, read(session, version, memory.users()));
+          : memory.keep(version, read(session, version, memory, now));
     } catch (AdminException e) {
       if (e.code() == Status.Code.DEADLINE_EXCEEDED) {
         memory.mute(node, now);
@@ -126,10 +126,7 @@ final class AuthObserver {
         all.stream().flatMap(m -> m.users().stream()).collect(Collectors.toSet()));
   }
 
-  /**
-   * @param last the last reading
-   */
-  private static AuthReading read(AuthSession session, Version version, AuthReading last)
+  private static AuthReading read(AuthSession session, Version version, Memory memory, Instant now)
       throws AdminException {
     if (!version.enabled) {
       var grants = grants(session, version.names);
@@ -140,7 +137,7 @@ final class AuthObserver {
         var grants = grants(session, version.names);
         var wrong = new HashSet<String>();
         for (var other : grants.users().keySet()) {
-          if (isWrong(session, other, version.passwords, last)) {
+          if (isWrong(session, other, version.passwords, memory, now)) {
             wrong.add(other);
           }
         }
@@ -155,13 +152,9 @@ final class AuthObserver {
         Optional.of(version.node), version.passwords, login, Optional.of(present), "");
   }
 
-  /**
-   * Whether a user has another password than the one in the Secret.
-   *
-   * @param last the last reading
-   */
+  /** Whether a user has another password than the one in the Secret. */
   private static boolean isWrong(
-      AuthSession session, String user, Passwords passwords, AuthReading last)
+      AuthSession session, String user, Passwords passwords, Memory memory, Instant now)
       throws AdminException {
     if (!passwords.known().containsKey(user)) {
       return false;
@@ -169,12 +162,11 @@ final class AuthObserver {
     try {
       return !succeeds(() -> logIn(session, user, passwords));
     } catch (AdminException e) {
-      // A node checks the passwords of a user one after the other. While many clients try a new one
-      // that the cluster does not have yet, the operator's turn comes too late.
-      if (last.isOld(user, passwords)) {
-        return true;
-      }
-      throw e;
+      // A node checks the passwords of a user one after the other. While many clients try a wrong
+      // one, the operator's turn comes too late. If the port is to blame, it fails this call, too.
+      session.status();
+      memory.doubtAuth(now);
+      return memory.users().isOld(user, passwords);
     }
   }
 

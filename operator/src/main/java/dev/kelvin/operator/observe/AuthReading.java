@@ -2,6 +2,7 @@ package dev.kelvin.operator.observe;
 
 import dev.kelvin.operator.admin.AdminAddress;
 import dev.kelvin.operator.facts.Auth.Present;
+import java.util.HashSet;
 import java.util.Optional;
 
 /**
@@ -22,6 +23,18 @@ public record AuthReading(
   /** For a cluster without users. */
   public static final AuthReading NONE =
       new AuthReading(Optional.empty(), Passwords.NONE, Optional.empty(), Optional.empty(), "");
+
+  /** Returns this reading after a user has got the password of its Secret. */
+  AuthReading corrected(String user) {
+    var corrected =
+        present.map(
+            p -> {
+              var wrong = new HashSet<>(p.wrong());
+              wrong.remove(user);
+              return new Present(p.enabled(), p.grants(), wrong);
+            });
+    return new AuthReading(node, passwords, login, corrected, trouble);
+  }
 
   /** Whether the password of a user was wrong, or was another one than now. */
   boolean isOld(String user, Passwords now) {

@@ -44,6 +44,7 @@ public final class Memory {
   private Optional<ClientTls> tls = Optional.empty();
   private AuthObserver.Version authVersion;
   private AuthReading auth = AuthReading.NONE;
+  private Instant authExpiry = Instant.MAX;
   private boolean rootLocked;
   private AdminAddress mute;
   private Instant rested = Instant.MIN;
@@ -127,8 +128,17 @@ public final class Memory {
   }
 
   /** The last reading of users, if nothing has changed since then. */
-  Optional<AuthReading> auth(AuthObserver.Version version) {
+  Optional<AuthReading> auth(AuthObserver.Version version, Instant now) {
+    if (!now.isBefore(authExpiry)) {
+      authExpiry = Instant.MAX;
+      authVersion = null;
+    }
     return version.equals(authVersion) ? Optional.of(auth) : Optional.empty();
+  }
+
+  /** Has the users read again after a while, because a password could not be checked. */
+  void doubtAuth(Instant now) {
+    authExpiry = now.plus(REST);
   }
 
   /** The last reading of users, even if something has changed since then. */
@@ -141,6 +151,13 @@ public final class Memory {
     authVersion = version;
     auth = reading;
     return reading;
+  }
+
+  /** Records that a step was carried out. A password that was set again would end all tokens. */
+  public void done(Step step) {
+    if (step instanceof Step.ApplyUser user && user.password()) {
+      auth = auth.corrected(user.name());
+    }
   }
 
   /**

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -133,6 +134,7 @@ class AuthObserverTest {
     var nothing = new Summary(Optional.empty(), Optional.empty(), List.of(), 0, Optional.empty());
     new Actor(new Objects(api.client(), CHILDREN), admin, null)
         .act(seen, facts, new Decision(step, 0, Optional.empty(), List.of(), nothing), NOON);
+    memory.done(step);
   }
 
   private void enable() throws AdminException {
@@ -269,6 +271,28 @@ class AuthObserverTest {
     assertEquals(Set.of("app", "root"), present().wrong());
     act(new Step.ApplyUser("root", false, true, List.of(), List.of()));
     assertEquals(Set.of("app"), present().wrong());
+    act(new Step.ApplyUser("app", false, true, List.of(), List.of()));
+    assertEquals(Set.of(), present().wrong(), "it is set only once");
+  }
+
+  @Test
+  void aUserWithACrowdOfLoginsHoldsUpNoOtherAndIsCheckedLater() throws AdminException {
+    enable();
+    secret("shop", "another");
+    secret("demo-root", "second");
+    node.busy = "app";
+    var restarted = new Memory();
+    Function<Instant, Set<String>> wrong =
+        now ->
+            observer
+                .look(CLUSTER, Optional.of(node.address()), restarted, now)
+                .present()
+                .orElseThrow()
+                .wrong();
+    assertEquals(Set.of("root"), wrong.apply(NOON));
+    node.busy = "";
+    assertEquals(Set.of("root"), wrong.apply(NOON.plusSeconds(29)));
+    assertEquals(Set.of("app", "root"), wrong.apply(NOON.plusSeconds(30)));
   }
 
   @Test
@@ -338,6 +362,8 @@ class AuthObserverTest {
     assertEquals("POST /api/v1/namespaces/shop/secrets", written.toString());
     assertEquals("demo-root", written.body().at("/metadata/name").asText());
     assertTrue(written.body().at("/metadata/ownerReferences").isEmpty(), written.body()::toString);
+    var options = written.body().at("/metadata/annotations/argocd.argoproj.io~1sync-options");
+    assertTrue(options.asText().contains("Prune=false"), options::toString);
     assertEquals("kubernetes.io/basic-auth", written.body().at("/type").asText());
     assertEquals(32, written.body().at("/stringData/password").asText().length());
   }
