@@ -303,15 +303,20 @@ final class Rounds {
     }
     var annotations = seen.cluster().getMetadata().getAnnotations();
     var allowed = annotations == null ? null : annotations.get(Upgrades.ANNOTATION);
-    var effective = Effective.of(seen.cluster());
     // Such a cluster would be stuck, and hold up the upgrades of the others.
     var reason =
-        effective.ephemeral() && effective.replicas() == 1
+        hasDataInOnePod(seen.cluster())
             ? Optional.of("waits for replicas: 3, because the only member would lose its data")
             : upgrades.ask(where, children.version(), allowed, now);
     return reason
         .map(why -> "runs %s; %s %s".formatted(present.get(), seen.image(), why))
         .orElse("");
+  }
+
+  private static boolean hasDataInOnePod(KvCluster cluster) {
+    var effective = Effective.of(cluster);
+    boolean founded = cluster.getStatus() != null && cluster.getStatus().founding() != null;
+    return founded && effective.ephemeral() && effective.replicas() == 1;
   }
 
   /** Whether the cluster gets the version that the operator brings, because its spec sets none. */

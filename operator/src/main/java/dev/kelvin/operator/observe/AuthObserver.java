@@ -135,12 +135,7 @@ final class AuthObserver {
     for (var user : List.of(Auth.OPERATOR, Auth.ROOT)) {
       if (isAdministrator(session, user, version.passwords)) {
         var grants = grants(session, version.names);
-        var wrong = new HashSet<String>();
-        for (var other : grants.users().keySet()) {
-          if (isWrong(session, other, version.passwords, memory, now)) {
-            wrong.add(other);
-          }
-        }
+        var wrong = wrong(session, grants.users().keySet(), version.passwords, memory, now);
         return told(version, Optional.of(user), new Present(true, Optional.of(grants), wrong));
       }
     }
@@ -152,22 +147,40 @@ final class AuthObserver {
         Optional.of(version.node), version.passwords, login, Optional.of(present), "");
   }
 
-  /** Whether a user has another password than the one in the Secret. */
-  private static boolean isWrong(
-      AuthSession session, String user, Passwords passwords, Memory memory, Instant now)
+  /**
+   * Returns the users that have another password than the one in the Secret. A node checks the
+   * passwords of a user one after the other. While many clients try a wrong one, the operator's
+   * turn comes too late, and the last reading has to tell.
+   */
+  private static Set<String> wrong(
+      AuthSession session, Set<String> users, Passwords passwords, Memory memory, Instant now)
       throws AdminException {
-    if (!passwords.known().containsKey(user)) {
-      return false;
+    var last = memory.users();
+    var wrong = new HashSet<String>();
+    boolean doubted = false;
+    for (var user : users) {
+      boolean old = last.isOld(user, passwords);
+      boolean wasRight = !old && last.passwords().known().containsKey(user);
+      // Each login that comes too late holds up the round.
+      if (!passwords.known().containsKey(user) || (wasRight && doubted)) {
+        continue;
+      }
+      try {
+        if (!succeeds(() -> logIn(session, user, passwords))) {
+          wrong.add(user);
+        }
+      } catch (AdminException e) {
+        if (old) {
+          wrong.add(user);
+        } else if (wasRight) {
+          doubted = true;
+          memory.doubtAuth(now);
+        } else {
+          throw e;
+        }
+      }
     }
-    try {
-      return !succeeds(() -> logIn(session, user, passwords));
-    } catch (AdminException e) {
-      // A node checks the passwords of a user one after the other. While many clients try a wrong
-      // one, the operator's turn comes too late. If the port is to blame, it fails this call, too.
-      session.status();
-      memory.doubtAuth(now);
-      return memory.users().isOld(user, passwords);
-    }
+    return wrong;
   }
 
   /** Whether a user can log in, and may read what others may do. Leaves the session logged in. */

@@ -130,8 +130,8 @@ class RoundsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, kelvin:1.0.0", "3, kelvin:1.2.3"})
-  void anEphemeralClusterIsUpgradedOnlyIfItsDataSurvive(int replicas, String image)
+  @CsvSource({"1, true, kelvin:1.0.0", "3, true, kelvin:1.2.3", "1, false, kelvin:1.2.3"})
+  void anEphemeralClusterIsUpgradedOnlyIfItsDataSurvive(int replicas, boolean founded, String image)
       throws InterruptedException {
     var set = "/apis/apps/v1/namespaces/shop/statefulsets/demo";
     api.put(
@@ -146,7 +146,9 @@ class RoundsTest {
           ownerReferences: [{uid: u-1, name: demo, kind: KvCluster, apiVersion: kelvin.dev/v1alpha1}]
         spec: {replicas: 1, template: {spec: {containers: [{name: kelvin, image: "kelvin:1.0.0"}]}}}
         """);
-    cluster("}\nspec: {replicas: %d, storage: {ephemeral: Memory}}".formatted(replicas));
+    var status = founded ? "status: {founding: {clusterId: '07', incarnation: '08'}}" : "";
+    cluster(
+        "}\nspec: {replicas: %d, storage: {ephemeral: Memory}}\n%s".formatted(replicas, status));
     now = now.plusSeconds(60);
     rounds.run("shop", "demo", List.of(), course);
     var applied = writes("PATCH " + set).getFirst().body();

@@ -36,7 +36,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -278,21 +277,17 @@ class AuthObserverTest {
   @Test
   void aUserWithACrowdOfLoginsHoldsUpNoOtherAndIsCheckedLater() throws AdminException {
     enable();
-    secret("shop", "another");
-    secret("demo-root", "second");
+    look();
     node.busy = "app";
-    var restarted = new Memory();
-    Function<Instant, Set<String>> wrong =
-        now ->
-            observer
-                .look(CLUSTER, Optional.of(node.address()), restarted, now)
-                .present()
-                .orElseThrow()
-                .wrong();
-    assertEquals(Set.of("root"), wrong.apply(NOON));
-    node.busy = "";
-    assertEquals(Set.of("root"), wrong.apply(NOON.plusSeconds(29)));
-    assertEquals(Set.of("app", "root"), wrong.apply(NOON.plusSeconds(30)));
+    secret("demo-root", "second");
+    assertEquals(Set.of("root"), present().wrong());
+    node.logins.clear();
+    look(observer, NOON.plusSeconds(29));
+    assertEquals(List.of(), node.logins);
+    look(observer, NOON.plusSeconds(30));
+    assertTrue(node.logins.contains("app"), node.logins::toString);
+    var restarted = observer.look(CLUSTER, Optional.of(node.address()), new Memory(), NOON);
+    assertEquals(Optional.empty(), restarted.present(), "its password may never have been set");
   }
 
   @Test
