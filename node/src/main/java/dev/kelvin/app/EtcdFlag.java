@@ -234,9 +234,13 @@ enum EtcdFlag {
     return Option.value(flag(), form, help);
   }
 
+  boolean isBoolean() {
+    return form.isEmpty();
+  }
+
   /** Returns a value with Kelvin's words for yes and no. etcd takes more, such as True and 1. */
   String normalized(String value) {
-    if (!form.isEmpty()) {
+    if (!isBoolean()) {
       return value;
     }
     return switch (value.toLowerCase(Locale.ROOT)) {

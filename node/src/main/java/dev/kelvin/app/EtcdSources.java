@@ -41,6 +41,12 @@ final class EtcdSources {
     }
     for (var flag : EtcdFlag.values()) {
       var name = flag.flag();
+      if (line.has(name)
+          && flag.isBoolean()
+          && !flag.normalized(line.text(name)).matches("true|false")) {
+        throw new OptionException(
+            "%s: must be true or false, got \"%s\"".formatted(name, line.text(name)));
+      }
       if (line.has(name) && file.isEmpty()) {
         add(flag, name, new Value(line.text(name), name));
       } else if (line.has(name)) {

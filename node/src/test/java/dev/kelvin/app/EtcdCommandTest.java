@@ -263,6 +263,7 @@ class EtcdCommandTest {
   @CsvSource(
       delimiter = '|',
       value = {
+        "--client-cert-auth= | --client-cert-auth: must be true or false",
         "--nme=x | unknown option --nme, did you mean --name?",
         "--cert-file=x | --cert-file: needs --key-file",
         "--client-cert-auth | --client-cert-auth: needs --trusted-ca-file",
