@@ -115,6 +115,10 @@ final class Kubernetes {
     shell.run(
         "helm uninstall %s --namespace %s --ignore-not-found --wait"
             .formatted(RELEASE, OPERATOR_NAMESPACE));
+    // The operator has lost its rights before it could release it. The next one would wait for it.
+    shell.run(
+        "kubectl delete lease %s --namespace %s --ignore-not-found"
+            .formatted(RELEASE, OPERATOR_NAMESPACE));
   }
 
   static String image(String name) {
