@@ -26,6 +26,7 @@ final class ForwardedProposals {
   private final SpaceAdmission admission;
   private final ArrayDeque<Forward> waiting = new ArrayDeque<>();
   private long waitingBytes;
+  private int waitingCommands;
 
   ForwardedProposals(Raft raft, Transport transport, SpaceAdmission admission) {
     this.raft = raft;
@@ -33,8 +34,9 @@ final class ForwardedProposals {
     this.admission = admission;
   }
 
-  boolean isEmpty() {
-    return waiting.isEmpty();
+  /** Number of commands that wait. */
+  int size() {
+    return waitingCommands;
   }
 
   void add(Forward forward) {
@@ -44,6 +46,7 @@ final class ForwardedProposals {
     } else {
       waiting.add(forward);
       waitingBytes += bytes;
+      waitingCommands += forward.commands().size();
     }
   }
 
@@ -53,6 +56,7 @@ final class ForwardedProposals {
       propose(forward);
     }
     waitingBytes = 0;
+    waitingCommands = 0;
   }
 
   private void propose(Forward received) {

@@ -35,6 +35,8 @@ final class RaftLoop {
   /** Interval, in ticks, at which deadlines are checked and held proposals are tried again. */
   private static final int PATROL_TICKS = 10;
 
+  final ProposalHold hold = new ProposalHold();
+
   private final Raft raft;
   private final Mailbox mailbox;
   private final Proposer proposer;
@@ -162,7 +164,11 @@ final class RaftLoop {
     return !mailbox.isEmptyButForProposals()
         || reads.due(raft)
         || proposer.due()
-        || (!gather && !(mailbox.proposals.isEmpty() && forwards.isEmpty()));
+        || (!gather && waitingProposals() > (hold.isActive() ? 1 : 0));
+  }
+
+  private int waitingProposals() {
+    return mailbox.proposals.size() + forwards.size();
   }
 
   /**
@@ -215,7 +221,7 @@ final class RaftLoop {
       }
       reads.add(read);
     }
-    boolean taking = !gated();
+    boolean taking = !gated() && !hold.keeps(raft.isLeader() && waitingProposals() == 1);
     if (taking) {
       takeProposals();
     }

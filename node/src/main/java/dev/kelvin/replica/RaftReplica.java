@@ -327,6 +327,19 @@ public final class RaftReplica implements Replica, Transport.Receiver {
     return raftLoop.awaitedTicks();
   }
 
+  /**
+   * Whether a proposal waits for another one after the last {@link #raftStep}. The caller decides
+   * how long, with {@link #endHold}. Only for the thread of the raft loop.
+   */
+  public boolean holdsProposal() {
+    return raftLoop.hold.isActive();
+  }
+
+  /** Lets the next {@link #raftStep} take a proposal that is held. Only for its thread. */
+  public void endHold() {
+    raftLoop.hold.expire();
+  }
+
   /** Refuses all new requests. The raft loop's next batch fails all waiting requests. */
   public void stop() {
     stopping = true;

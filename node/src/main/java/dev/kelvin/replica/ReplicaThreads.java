@@ -17,6 +17,9 @@ public final class ReplicaThreads {
   /** A tick, in nanoseconds. */
   public static final long TICK = TimeUnit.MILLISECONDS.toNanos(10);
 
+  /** The longest time for which a {@link ProposalHold} lasts, in nanoseconds. */
+  private static final long HOLD = TimeUnit.MILLISECONDS.toNanos(2);
+
   private static final long IDLE = TimeUnit.SECONDS.toNanos(1);
 
   /** How often the background thread looks for housekeeping, in nanoseconds. */
@@ -33,6 +36,7 @@ public final class ReplicaThreads {
   // Only the raft loop uses the fields below. Times are on the scale of System.nanoTime.
 
   private long nextTick;
+  private long holdEnd;
 
   /** Gives the raft loop a turn at {@link #alarmTime}; null once it has rung. */
   private Future<?> alarm;
@@ -101,7 +105,15 @@ public final class ReplicaThreads {
       nextTick += TICK;
       replica.tick();
     }
+    boolean held = replica.holdsProposal();
+    if (held && now - holdEnd >= 0) {
+      replica.endHold();
+    }
     boolean worked = replica.raftStep();
+    if (replica.holdsProposal()) {
+      holdEnd = held ? holdEnd : now + HOLD;
+      ringBy(holdEnd);
+    }
     ringBy(nextTick + (replica.awaitedTicks() - 1) * TICK);
     return worked;
   }

@@ -118,7 +118,8 @@ final class Life implements ReplicaEvents {
   /** As in a real node, a tick wakes the raft loop only if that loop awaits it. */
   private void tick() {
     replica.tick();
-    boolean awaited = ++sleptTicks >= replica.awaitedTicks();
+    boolean awaited = ++sleptTicks >= replica.awaitedTicks() || replica.holdsProposal();
+    replica.endHold();
     loops.subList(awaited ? 0 : 1, loops.size()).forEach(Loop::wake);
   }
 
