@@ -136,8 +136,7 @@ public record Children(String repository, String version, String namespace) {
         .withMetadata(
             new ObjectMetaBuilder(meta(cluster, names(cluster).password(user)))
                 .withOwnerReferences(List.of())
-                // Argo CD takes an object with the label of its application and no owner for its
-                // own.
+                // Argo CD prunes objects that have the label of an application and no owner.
                 .addToAnnotations("argocd.argoproj.io/sync-options", "Prune=false,Delete=false")
                 .addToAnnotations("argocd.argoproj.io/compare-options", "IgnoreExtraneous")
                 .build())
