@@ -13,7 +13,12 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchResponse;
 import io.grpc.Status;
+import java.io.ByteArrayOutputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,9 +130,41 @@ class TlsClientsIT {
   @CsvSource({"one of another CA, unknown_ca", "an expired one, certificate_expired"})
   void aClientGetsTheAlertThatEtcdSends(String shown, String alert) throws Exception {
     var sockets = ca.client(REFUSED.get(shown).orElseThrow()).context().getSocketFactory();
-    try (var socket = sockets.createSocket(node.place.host(), node.place.clientPort())) {
+    var host = node.place.host();
+    int port = node.place.clientPort();
+    try (var socket = sockets.createSocket(new BufferedSocket(host, port), host, port, true)) {
       var refusal = assertThrows(SSLException.class, () -> socket.getInputStream().read());
       assertTrue(refusal.getMessage().endsWith("fatal alert: " + alert), refusal.getMessage());
+    }
+  }
+
+  /**
+   * Sends the messages of a handshake together, as Go does. Java sends them one by one, and misses
+   * the alert if the server has closed the connection before the last one.
+   */
+  private static final class BufferedSocket extends Socket {
+    private final ByteArrayOutputStream unsent = new ByteArrayOutputStream();
+
+    BufferedSocket(String host, int port) throws IOException {
+      super(host, port);
+    }
+
+    @Override
+    public OutputStream getOutputStream() {
+      return unsent;
+    }
+
+    @Override
+    public InputStream getInputStream() throws IOException {
+      var out = super.getOutputStream();
+      return new FilterInputStream(super.getInputStream()) {
+        @Override
+        public int read(byte[] bytes, int offset, int length) throws IOException {
+          unsent.writeTo(out);
+          unsent.reset();
+          return super.read(bytes, offset, length);
+        }
+      };
     }
   }
 
