@@ -12,7 +12,6 @@ import dev.kelvin.operator.decide.Decide;
 import dev.kelvin.operator.decide.Decision;
 import dev.kelvin.operator.decide.Step;
 import dev.kelvin.operator.facts.Facts;
-import dev.kelvin.operator.facts.Operation.Kind;
 import dev.kelvin.operator.observe.Memory;
 import dev.kelvin.operator.observe.Observation;
 import dev.kelvin.operator.observe.Observer;
@@ -33,7 +32,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import org.jboss.logging.Logger;
 
 /**
@@ -74,12 +72,9 @@ final class Rounds {
    */
   private static final int PATIENCE = 20;
 
-  /** The reasons to wait of a cluster that has nothing to do. */
-  private static final Set<String> AT_REST = Set.of("AsSpecified", "Paused", Decide.UPGRADE_WAITS);
-
   private final Observer observer;
   private final Children children;
-  private final Upgrades upgrades;
+  private final UpgradeGate upgrades;
   private final Upkeep upkeep;
   private final Actor actor;
   private final Reporter reporter;
@@ -101,7 +96,7 @@ final class Rounds {
       Clock clock) {
     this.observer = observer;
     this.children = children;
-    this.upgrades = upgrades;
+    this.upgrades = new UpgradeGate(upgrades, children.version());
     this.upkeep = upkeep;
     this.actor = actor;
     this.reporter = reporter;
@@ -214,12 +209,12 @@ final class Rounds {
     }
     // This comes before the observation, because a webhook may be slow, and the step has to follow
     // the observation at once.
-    if (!isPaused(cluster.get())) {
+    if (!Effective.of(cluster.get()).paused()) {
       tend(course, where, cluster.get(), watched);
     }
     var looked = observer.look(cluster.get(), children, course.memory);
     var now = clock.instant();
-    var upgrade = upgrade(where, looked, now);
+    var upgrade = upgrades.reasonToWait(where, looked, now);
     if (!upgrade.isEmpty() && !upgrade.equals(course.held) && upgrades.isHeld(now)) {
       course.held = upgrade;
       tell(course, looked.cluster(), new Story("UpgradeHeld", upgrade, true), upgrade, now);
@@ -274,87 +269,18 @@ final class Rounds {
     }
     faults.after(step);
     reporter.status(outcome.cluster(), facts, outcome.recorded(), decision, now);
-    course.ready = holds(decision, Condition.Type.READY);
+    course.ready = decision.holds(Condition.Type.READY);
     if (!failed) {
       course.failures = 0;
     }
     conditions.tell(namespace, name, decision.conditions());
-    progress(where, seen.cluster(), decision, upgrade.isEmpty(), now);
+    upgrades.report(where, seen.cluster(), decision, upgrade.isEmpty(), now);
     for (var condition : decision.conditions()) {
       // The step may have written these conditions already.
       var news = Story.of(seen.cluster().getStatus(), condition);
       news.ifPresent(s -> tell(course, seen.cluster(), s, s.reason() + s.message(), now));
     }
     return Optional.of(next);
-  }
-
-  /**
-   * Why a cluster has to wait before it gets its new image; empty if it does not have to. Only the
-   * version that the operator brings has to wait. A version or image in the spec is applied at
-   * once.
-   */
-  private String upgrade(String where, Observation seen, Instant now) {
-    var present = seen.presentImage();
-    if (!followsOperator(seen.cluster())
-        || present.isEmpty()
-        || present.get().equals(seen.image())
-        || isPaused(seen.cluster())) {
-      return "";
-    }
-    var annotations = seen.cluster().getMetadata().getAnnotations();
-    var allowed = annotations == null ? null : annotations.get(Upgrades.ANNOTATION);
-    // Such a cluster would be stuck, and hold up the upgrades of the others.
-    var reason =
-        hasDataInOnePod(seen.cluster())
-            ? Optional.of("waits for replicas: 3, because the only member would lose its data")
-            : upgrades.ask(where, children.version(), allowed, now);
-    return reason
-        .map(why -> "runs %s; %s %s".formatted(present.get(), seen.image(), why))
-        .orElse("");
-  }
-
-  private static boolean hasDataInOnePod(KvCluster cluster) {
-    var effective = Effective.of(cluster);
-    boolean founded = cluster.getStatus() != null && cluster.getStatus().founding() != null;
-    return founded && effective.ephemeral() && effective.replicas() == 1;
-  }
-
-  /** Whether the cluster gets the version that the operator brings, because its spec sets none. */
-  private static boolean followsOperator(KvCluster cluster) {
-    var spec = Effective.of(cluster).spec();
-    return spec.image() == null && spec.version() == null;
-  }
-
-  private static boolean isPaused(KvCluster cluster) {
-    return Boolean.TRUE.equals(Effective.of(cluster).spec().paused());
-  }
-
-  /**
-   * Reports the progress of a rolling update to {@link Upgrades}, which then lets the next cluster
-   * begin. No cluster waits for a rolling update that is stuck or paused.
-   */
-  private void progress(
-      String where, KvCluster cluster, Decision decision, boolean upgraded, Instant now) {
-    var rollout = decision.operation().filter(o -> o.kind() == Kind.ROLLOUT);
-    boolean stuck = rollout.filter(o -> o.overdue(now)).isPresent();
-    boolean paused = isPaused(cluster);
-    boolean moves = rollout.isPresent() && !stuck && !paused;
-    if (upgraded && !moves && !paused && followsOperator(cluster)) {
-      upgrades.tried(where, stuck, now);
-    }
-    if (moves) {
-      upgrades.rolls(where, now);
-    } else if (upgraded && (isAtRest(decision.step()) || holds(decision, Condition.Type.STALLED))) {
-      upgrades.done(where, now);
-    }
-  }
-
-  private static boolean isAtRest(Step step) {
-    return step instanceof Step.Wait(var reason, _) && AT_REST.contains(reason);
-  }
-
-  private static boolean holds(Decision decision, Condition.Type type) {
-    return decision.conditions().stream().anyMatch(c -> c.type() == type && c.holds());
   }
 
   private void tend(
@@ -374,7 +300,7 @@ final class Rounds {
     try {
       var refusals = new ArrayList<>(course.children.refusals());
       refusals.addAll(course.refusals.standing(seen.cluster().getMetadata(), now));
-      var since = course.memory.since(isPaused(seen.cluster()), now);
+      var since = course.memory.since(Effective.of(seen.cluster()).paused(), now);
       var unwritten = course.children.unwritten();
       return seen.facts(children, refusals, unwritten, upgrade, since, freshId());
     } catch (IllegalArgumentException e) {
@@ -482,7 +408,7 @@ final class Rounds {
     course.since = same ? course.since : now;
     if (decision.step() instanceof Step.Wait) {
       var longer = Duration.between(course.since, now).dividedBy(10);
-      return isAtRest(decision.step())
+      return decision.isAtRest()
           ? IDLE
           : decision.operation().isEmpty()
               ? WAITING

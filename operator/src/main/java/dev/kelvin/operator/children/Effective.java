@@ -54,6 +54,10 @@ public final class Effective {
     return Objects.requireNonNullElse(spec.replicas(), 3);
   }
 
+  public boolean paused() {
+    return Boolean.TRUE.equals(spec.paused());
+  }
+
   public Storage storage() {
     var s = Objects.requireNonNullElse(spec.storage(), STORAGE);
     return new Storage(

@@ -63,7 +63,7 @@ public final class Decide {
   /**
    * The reason to wait of a cluster that matches its spec, except for an upgrade that has to wait.
    */
-  public static final String UPGRADE_WAITS = "UpgradeWaits";
+  static final String UPGRADE_WAITS = "UpgradeWaits";
 
   private static final Step AS_SPECIFIED =
       new Step.Wait("AsSpecified", "everything is as the spec says");

@@ -3,6 +3,7 @@ package dev.kelvin.operator.decide;
 import dev.kelvin.operator.facts.Operation;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The next step for a cluster, and what the status reports about it.
@@ -16,7 +17,20 @@ public record Decision(
     Optional<Operation> operation,
     List<Condition> conditions,
     Summary summary) {
+  /** The reasons to wait of a cluster that has nothing to do. */
+  private static final Set<String> AT_REST = Set.of("AsSpecified", "Paused", Decide.UPGRADE_WAITS);
+
   public Decision {
     conditions = List.copyOf(conditions);
+  }
+
+  /** Whether the cluster has nothing to do. */
+  public boolean isAtRest() {
+    return step instanceof Step.Wait(var reason, _) && AT_REST.contains(reason);
+  }
+
+  /** Whether the condition of this type is true. */
+  public boolean holds(Condition.Type type) {
+    return conditions.stream().anyMatch(c -> c.type() == type && c.holds());
   }
 }

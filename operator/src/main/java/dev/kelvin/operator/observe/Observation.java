@@ -185,7 +185,7 @@ public record Observation(
         Objects.requireNonNullElse(cluster.getMetadata().getGeneration(), 0L),
         effective.replicas(),
         children.digest(cluster, image, false),
-        Boolean.TRUE.equals(effective.spec().paused()),
+        effective.paused(),
         effective.ephemeral(),
         effective.ephemeral() ? 0 : effective.storageBytes(),
         effective.storage().whenScaled() == Storage.AfterUse.Delete,

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RoundsTest {
   private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
   private static final String CLUSTER = "/apis/kelvin.dev/v1alpha1/namespaces/shop/kvclusters/demo";
+  private static final String SET = "/apis/apps/v1/namespaces/shop/statefulsets/demo";
   private static final String EVENTS = "/apis/events.k8s.io/v1/namespaces/shop/events";
 
   private FakeApiServer api;
@@ -84,6 +85,23 @@ class RoundsTest {
             .formatted(rest));
   }
 
+  private void statefulSet(String owner, int replicas, String image, String annotations) {
+    api.put(
+        SET,
+        """
+        apiVersion: apps/v1
+        kind: StatefulSet
+        metadata:
+          name: demo
+          namespace: shop
+          uid: s-1
+          annotations: %s
+          ownerReferences: [{uid: %s, name: demo, kind: KvCluster, apiVersion: kelvin.dev/v1alpha1}]
+        spec: {replicas: %d, template: {spec: {containers: [{name: kelvin, image: "%s"}]}}}
+        """
+            .formatted(annotations, owner, replicas, image));
+  }
+
   private List<Asked> writes(String prefix) {
     return api.writes.stream().filter(w -> w.toString().startsWith(prefix)).toList();
   }
@@ -93,7 +111,7 @@ class RoundsTest {
     cluster("}");
     var next = rounds.run("shop", "demo", List.of(), course);
     assertTrue(next.orElseThrow().compareTo(Duration.ofSeconds(1)) < 0);
-    assertEquals(1, writes("PATCH /apis/apps/v1/namespaces/shop/statefulsets/demo").size());
+    assertEquals(1, writes("PATCH " + SET).size());
     var status = writes("PUT " + CLUSTER + "/status");
     assertEquals(1, status.size(), api.writes::toString);
     assertEquals(status.getFirst(), api.writes.getLast());
@@ -107,25 +125,13 @@ class RoundsTest {
 
   @Test
   void aClusterThatIsCreatedAgainDoesNotGetTheImageOfItsPredecessor() throws InterruptedException {
-    var set = "/apis/apps/v1/namespaces/shop/statefulsets/demo";
-    api.put(
-        set,
-        """
-        apiVersion: apps/v1
-        kind: StatefulSet
-        metadata:
-          name: demo
-          namespace: shop
-          uid: s-0
-          ownerReferences: [{uid: u-0, name: demo, kind: KvCluster, apiVersion: kelvin.dev/v1alpha1}]
-        spec: {replicas: 3, template: {spec: {containers: [{name: kelvin, image: "other:1"}]}}}
-        """);
+    statefulSet("u-0", 3, "other:1", "{}");
     cluster("}");
     rounds.run("shop", "demo", List.of(), course);
-    assertEquals(List.of(), writes("PATCH " + set), "Kubernetes is about to delete it");
-    api.remove(set);
+    assertEquals(List.of(), writes("PATCH " + SET), "Kubernetes is about to delete it");
+    api.remove(SET);
     rounds.run("shop", "demo", List.of(), course);
-    var applied = writes("PATCH " + set).getFirst().body();
+    var applied = writes("PATCH " + SET).getFirst().body();
     assertEquals("kelvin:1.2.3", applied.at("/spec/template/spec/containers/0/image").asText());
   }
 
@@ -133,46 +139,21 @@ class RoundsTest {
   @CsvSource({"1, true, kelvin:1.0.0", "3, true, kelvin:1.2.3", "1, false, kelvin:1.2.3"})
   void anEphemeralClusterIsUpgradedOnlyIfItsDataSurvive(int replicas, boolean founded, String image)
       throws InterruptedException {
-    var set = "/apis/apps/v1/namespaces/shop/statefulsets/demo";
-    api.put(
-        set,
-        """
-        apiVersion: apps/v1
-        kind: StatefulSet
-        metadata:
-          name: demo
-          namespace: shop
-          uid: s-1
-          ownerReferences: [{uid: u-1, name: demo, kind: KvCluster, apiVersion: kelvin.dev/v1alpha1}]
-        spec: {replicas: 1, template: {spec: {containers: [{name: kelvin, image: "kelvin:1.0.0"}]}}}
-        """);
+    statefulSet("u-1", 1, "kelvin:1.0.0", "{}");
     var status = founded ? "status: {founding: {clusterId: '07', incarnation: '08'}}" : "";
     cluster(
         "}\nspec: {replicas: %d, storage: {ephemeral: Memory}}\n%s".formatted(replicas, status));
     now = now.plusSeconds(60);
     rounds.run("shop", "demo", List.of(), course);
-    var applied = writes("PATCH " + set).getFirst().body();
+    var applied = writes("PATCH " + SET).getFirst().body();
     assertEquals(image, applied.at("/spec/template/spec/containers/0/image").asText());
   }
 
   /** Only the status that the first release left says that the pods are as specified. */
   @Test
   void podsOfTheFirstReleaseKeepTheirTemplateAfterAWriteThatFailed() throws InterruptedException {
-    var set = "/apis/apps/v1/namespaces/shop/statefulsets/demo";
-    api.put(
-        set,
-        """
-        apiVersion: apps/v1
-        kind: StatefulSet
-        metadata:
-          name: demo
-          namespace: shop
-          uid: s-1
-          annotations: {kelvin.dev/children: abc}
-          ownerReferences: [{uid: u-1, name: demo, kind: KvCluster, apiVersion: kelvin.dev/v1alpha1}]
-        spec: {replicas: 3, template: {spec: {containers: [{name: kelvin, image: "kelvin:1.2.3"}]}}}
-        """);
-    api.refuse("PATCH " + set, 500);
+    statefulSet("u-1", 3, "kelvin:1.2.3", "{kelvin.dev/children: abc}");
+    api.refuse("PATCH " + SET, 500);
     var status =
         """
         }
@@ -185,8 +166,8 @@ class RoundsTest {
       rounds.run("shop", "demo", List.of(), course);
       now = now.plusSeconds(10);
     }
-    assertEquals(2, writes("PATCH " + set).size());
-    var container = writes("PATCH " + set).getLast().body().at("/spec/template/spec/containers/0");
+    assertEquals(2, writes("PATCH " + SET).size());
+    var container = writes("PATCH " + SET).getLast().body().at("/spec/template/spec/containers/0");
     assertEquals("kelvin:1.2.3", container.at("/image").asText());
     assertTrue(container.at("/args").isMissingNode(), container::toString);
   }
@@ -250,11 +231,11 @@ class RoundsTest {
   @Test
   void anErrorOfTheApiServerIsQuotedAndBlocksNothingElse() throws InterruptedException {
     cluster("}");
-    var set = "PATCH /apis/apps/v1/namespaces/shop/statefulsets/demo";
-    api.refuse(set, 422);
+    var patch = "PATCH " + SET;
+    api.refuse(patch, 422);
     rounds.run("shop", "demo", List.of(), course);
     rounds.run("shop", "demo", List.of(), course);
-    assertEquals(1, writes(set).size(), "it is not tried again at once");
+    assertEquals(1, writes(patch).size(), "it is not tried again at once");
     assertTrue(condition("Degraded").at("/message").asText().contains("says the test"));
     assertEquals("False", condition("Stalled").at("/status").asText(), "once may be a hiccup");
     assertEquals("Refused", condition("Degraded").at("/reason").asText());
@@ -266,13 +247,13 @@ class RoundsTest {
       now = now.plusSeconds(10);
       rounds.run("shop", "demo", List.of(), course);
     }
-    assertEquals(4, writes(set).size());
+    assertEquals(4, writes(patch).size());
     assertEquals("True", condition("Stalled").at("/status").asText());
 
     cluster(", labels: {a: b}}\nspec: {resources: {limits: {memory: 1Gi}}}");
     api.put(CLUSTER, api.held(CLUSTER).replace("\"generation\":4", "\"generation\":5"));
     rounds.run("shop", "demo", List.of(), course);
-    assertEquals(5, writes(set).size(), "another spec is tried at once");
+    assertEquals(5, writes(patch).size(), "another spec is tried at once");
   }
 
   @Test
@@ -286,7 +267,7 @@ class RoundsTest {
         - metadata: {name: data-demo-0, namespace: shop, uid: c-0}
           spec: {resources: {requests: {storage: 1Gi}}}
         """);
-    api.refuse("PATCH /apis/apps/v1/namespaces/shop/statefulsets/demo", 422);
+    api.refuse("PATCH " + SET, 422);
     api.refuse("PATCH " + claims + "/data-demo-0", 403);
     for (int i = 0; i < 3; i++) {
       rounds.run("shop", "demo", List.of(), course);
@@ -339,7 +320,7 @@ class RoundsTest {
   @Test
   void noOtherClusterWaitsForARollingUpdateThatIsPausedOrStuck() throws InterruptedException {
     api.put(
-        "/apis/apps/v1/namespaces/shop/statefulsets/demo",
+        SET,
         """
         apiVersion: apps/v1
         kind: StatefulSet
@@ -413,7 +394,7 @@ class RoundsTest {
         };
     assertEquals(Optional.of(Duration.ofSeconds(1)), rounds.run("shop", "demo", broken, course));
     rounds.run("shop", "demo", List.of(), course);
-    assertEquals(1, writes("PATCH /apis/apps/v1/namespaces/shop/statefulsets/demo").size());
+    assertEquals(1, writes("PATCH " + SET).size());
   }
 
   @Test
