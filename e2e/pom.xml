@@ -69,6 +69,7 @@
           <configuration>
             <systemPropertyVariables>
               <kelvin.root>${maven.multiModuleProjectDirectory}</kelvin.root>
+              <junit.jupiter.testclass.order.default>org.junit.jupiter.api.ClassOrderer$OrderAnnotation</junit.jupiter.testclass.order.default>
               <org.slf4j.simpleLogger.defaultLogLevel>warn</org.slf4j.simpleLogger.defaultLogLevel>
             </systemPropertyVariables>
           </configuration>

@@ -8,7 +8,8 @@ import java.util.function.Supplier;
 
 /** Looks again and again until something is so. */
 final class Await {
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private Await() {}
 
@@ -20,6 +21,7 @@ final class Await {
   static <T> T until(String what, Duration patience, Supplier<T> look, Predicate<T> enough) {
     long deadline = System.nanoTime() + patience.toNanos();
     while (true) {
+      long began = System.nanoTime();
       T seen = look.get();
       if (enough.test(seen)) {
         return seen;
@@ -27,7 +29,9 @@ final class Await {
       if (System.nanoTime() > deadline) {
         throw new AssertionError("not within %s: %s; last: %s".formatted(patience, what, seen));
       }
-      LockSupport.parkNanos(PAUSE_NANOS);
+      // A look that starts a program takes the cores from what is waited for.
+      LockSupport.parkNanos(
+          Math.clamp(3 * (System.nanoTime() - began), MIN_PAUSE_NANOS, MAX_PAUSE_NANOS));
     }
   }
 }

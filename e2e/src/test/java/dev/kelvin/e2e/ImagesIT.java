@@ -11,12 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The node's image in Docker alone, as people first meet it. */
+@Order(Kubernetes.BEFORE_SHARED)
 class ImagesIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final String NAME = "kelvin-e2e";

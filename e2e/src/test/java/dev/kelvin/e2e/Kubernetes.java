@@ -32,25 +32,22 @@ final class Kubernetes {
       Objects.requireNonNullElse(
           System.getenv("KELVIN_OTHER_VERSION"), Project.version() + "-again");
 
+  /**
+   * The place of the test classes that do not use the shared cluster. They run before it starts,
+   * because it takes CPU even when it is idle.
+   */
+  static final int BEFORE_SHARED = 1;
+
   private static final String K3S =
       Objects.requireNonNullElse(System.getenv("KELVIN_K3S_IMAGE"), "rancher/k3s:v1.34.1-k3s1");
-
-  /**
-   * Kubernetes' own provisioner for tests makes directories that only root may write to; that of
-   * K3s, and every provisioner that applies fsGroup, makes them for the pods. Here they become so.
-   */
-  private static final String HOST_PATH_FOR_ALL =
-      """
-      mkdir -p /tmp/hostpath_pv
-      (while sleep 0.1; do
-        find /tmp/hostpath_pv -mindepth 1 -maxdepth 1 ! -perm 777 -exec chmod 777 {} +
-      done) > /dev/null 2>&1 &
-      """;
 
   private static Kubernetes instance;
 
   private final KubernetesClient client;
   private final Shell shell;
+
+  /** Revision of the operator's Deployment when it was last installed without values. */
+  private String plainOperator;
 
   Kubernetes(Path kubeconfig) {
     this.client =
@@ -81,9 +78,20 @@ final class Kubernetes {
     return shell;
   }
 
-  /** The operator runs, as the chart installs it. */
+  /** The operator runs, as the chart installs it. It is installed only if it is not so already. */
   void withOperator() {
+    if (plainOperator != null && plainOperator.equals(operatorRevision())) {
+      return;
+    }
     withOperator("");
+    plainOperator = operatorRevision();
+  }
+
+  /** Differs after any change of the operator's Deployment or its readiness; null without one. */
+  private String operatorRevision() {
+    var deployment =
+        client.apps().deployments().inNamespace(OPERATOR_NAMESPACE).withName(RELEASE).get();
+    return deployment == null ? null : deployment.getMetadata().getResourceVersion();
   }
 
   /**
@@ -164,11 +172,7 @@ final class Kubernetes {
     Runtime.getRuntime().addShutdownHook(new Thread(k3s::stop));
     try {
       var kubeconfig = kubeconfig(k3s);
-      copyImages(new Shell(kubeconfig), k3s.getContainerId());
-      var classes = exec(k3s, "kubectl get storageclass -o jsonpath='{.items[*].provisioner}'");
-      if (classes.contains("kubernetes.io/host-path")) {
-        exec(k3s, HOST_PATH_FOR_ALL);
-      }
+      ImageArchive.copyInto(new Shell(kubeconfig), k3s.getContainerId());
       return kubeconfig;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -192,46 +196,5 @@ final class Kubernetes {
   /** A kubeconfig as a file of this run's own. */
   static Path file(String kubeconfig) throws IOException {
     return Files.writeString(kubeconfig(), kubeconfig);
-  }
-
-  /**
-   * Copies the images from this machine's Docker into a node that is a container. The JVMs of the
-   * nodes live for minutes here, in which the optimizing compiler would take more than it gives.
-   */
-  static void copyImages(Shell shell, String container) {
-    var other = REPOSITORY + "/node:" + OTHER_VERSION;
-    shell.run(
-        """
-        set -o pipefail
-        docker build --quiet --tag %1$s - <<'END' &&
-        FROM %2$s
-        USER 0:0
-        RUN echo TieredStopAtLevel=1 >> /opt/kelvin/jvm.flags
-        USER 65532:65532
-        END
-        docker save %1$s %3$s %4$s | docker exec -i %5$s ctr -n k8s.io images import - &&
-        docker exec %5$s sh -c '
-          name=$(ctr -n k8s.io images ls -q | grep -F %1$s) && ctr -n k8s.io images tag $name ${name%%:*}:%6$s'
-        """
-            .formatted(
-                other,
-                image("node"),
-                image("operator"),
-                image("client"),
-                container,
-                Project.version()));
-  }
-
-  private static String exec(K3sContainer k3s, String command) throws IOException {
-    try {
-      var result = k3s.execInContainer("sh", "-c", command);
-      if (result.getExitCode() != 0) {
-        throw new IllegalStateException(command + ": " + result.getStderr());
-      }
-      return result.getStdout();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
   }
 }

@@ -10,10 +10,12 @@ import java.time.Duration;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The archive and the Debian package of what is built, on machines without Java. */
+@Order(Kubernetes.BEFORE_SHARED)
 class PackagesIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 

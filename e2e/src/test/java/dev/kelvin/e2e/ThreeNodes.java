@@ -102,7 +102,7 @@ final class ThreeNodes implements BeforeAllCallback, AfterAllCallback {
         () -> shell.attempt("kubectl get node " + name).exit(),
         exit -> exit == 0);
     awaitReady(name);
-    Kubernetes.copyImages(shell, containers.get(name));
+    ImageArchive.copyInto(shell, containers.get(name));
   }
 
   private void start(String name, GenericContainer<?> container) {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * that was acknowledged is lost; and what is done in order, as a drain, no client notices.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Order(Kubernetes.BEFORE_SHARED)
 class ThreeNodesIT {
   @RegisterExtension
   @Order(1)
