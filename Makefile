@@ -94,7 +94,8 @@ e2e: jdk ## tests on a real Kubernetes: K3s in Docker, or KUBECONFIG with E2E_KU
 	@[ "$$E2E_KUBECONFIG" = true ] || docker version >/dev/null 2>&1 || { echo "make e2e: needs Docker to start K3s in," \
 	  "and none answers; or a cluster: E2E_KUBECONFIG=true KUBECONFIG=FILE" >&2; exit 1; }
 	@[ "$$E2E_KUBECONFIG" = true ] || $(MAKE) --no-print-directory image
-	@JAVA_HOME="$(JDK)" mvn -B -Pe2e -pl e2e -am verify $(if $(TEST),-Dit.test=$(TEST))
+	@JAVA_HOME="$(JDK)" mvn -B -Pe2e -pl e2e -am verify -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \
+	  $(if $(TEST),-Dit.test=$(TEST))
 
 manifests: ## writes deploy/kelvin-operator.yaml, and the copy of crds/ in the chart (needs helm)
 	@bin/manifests
