@@ -131,6 +131,8 @@ final class Simulation {
     until(
         "quiet after everything was mended", () -> clients.idle() && operator.idle() && settled());
     lastWords();
+    // A write that its client gave up may have been under way, and reach the leader only now.
+    until("quiet after the last reads", this::settled);
     equalContents();
     Linearizability.check(clients.history(), loggedOrder());
   }
