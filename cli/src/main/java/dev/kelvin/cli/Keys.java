@@ -256,7 +256,7 @@ final class Keys {
     line(kv.getValue(), session);
   }
 
-  private static void line(ByteString bytes, Session session) throws IOException {
+  static void line(ByteString bytes, Session session) throws IOException {
     print(bytes, session);
     session.out().write('\n');
   }

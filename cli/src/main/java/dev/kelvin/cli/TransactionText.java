@@ -16,7 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Parses a transaction in etcdctl's format: comparisons, an empty line, the requests for success,
@@ -32,6 +32,23 @@ final class TransactionText {
 
   /** The first two UTF-8 bytes of typographic quotes. The third one is from 98 to 9f. */
   private static final String TYPOGRAPHIC = "\u00e2\u0080";
+
+  /**
+   * A request of a transaction.
+   *
+   * @param valueOnly whether its answer is shown without keys
+   */
+  record Operation(RequestOp request, boolean valueOnly) {}
+
+  /** A whole transaction. */
+  record Transaction(List<Compare> compares, List<Operation> success, List<Operation> failure) {
+    TxnRequest request() {
+      var request = TxnRequest.newBuilder().addAllCompare(compares);
+      success.forEach(operation -> request.addSuccess(operation.request));
+      failure.forEach(operation -> request.addFailure(operation.request));
+      return request.build();
+    }
+  }
 
   private final String line;
   private int at;
@@ -50,33 +67,35 @@ final class TransactionText {
    *
    * @throws UsageException if a line cannot be parsed; the message contains the line
    */
-  static TxnRequest parse(String text) {
-    var request = TxnRequest.newBuilder();
+  static Transaction parse(String text) {
     var lines = text.lines().map(String::strip).map(TransactionText::new).iterator();
-    part(lines, line -> request.addCompare(line.compare()));
-    part(lines, line -> request.addSuccess(line.request()));
-    part(lines, line -> request.addFailure(line.request()));
+    var compares = part(lines, TransactionText::compare);
+    var success = part(lines, TransactionText::operation);
+    var failure = part(lines, TransactionText::operation);
     while (lines.hasNext()) {
       var line = lines.next();
       if (line.more()) {
         throw new UsageException("more than three parts: " + line);
       }
     }
-    return request.build();
+    return new Transaction(compares, success, failure);
   }
 
-  private static void part(Iterator<TransactionText> lines, Consumer<TransactionText> each) {
+  private static <T> List<T> part(
+      Iterator<TransactionText> lines, Function<TransactionText, T> parser) {
+    var part = new ArrayList<T>();
     while (lines.hasNext()) {
       var line = lines.next();
       if (!line.more()) {
-        return;
+        break;
       }
       try {
-        each.accept(line);
+        part.add(parser.apply(line));
       } catch (UsageException e) {
         throw new UsageException(e.getMessage() + ", in: " + line);
       }
     }
+    return part;
   }
 
   /** Parses a comparison, for example {@code value("key") = "hello"}. */
@@ -143,17 +162,22 @@ final class TransactionText {
    * Parses a {@code put}, {@code get} or {@code del}, with the same arguments as on the command
    * line.
    */
-  private RequestOp request() {
+  private Operation operation() {
     var words = new ArrayList<String>();
     while (more()) {
       words.add(word("a word", ""));
     }
     var rest = words.subList(1, words.size());
     var op = RequestOp.newBuilder();
+    boolean valueOnly = false;
     try {
       switch (words.getFirst()) {
         case "put" -> op.setRequestPut(Keys.putRequest(given(Commands.PUT, rest), null));
-        case "get" -> op.setRequestRange(Keys.rangeRequest(given(Commands.GET, rest)));
+        case "get" -> {
+          var given = given(Commands.GET, rest);
+          op.setRequestRange(Keys.rangeRequest(given));
+          valueOnly = given.flag("--value-only");
+        }
         case "del" -> op.setRequestDeleteRange(Keys.deleteRequest(given(Commands.DEL, rest)));
         default ->
             throw new UsageException(
@@ -164,7 +188,7 @@ final class TransactionText {
     } catch (IOException e) {
       throw new UsageException(e.getMessage());
     }
-    return op.build();
+    return new Operation(op.build(), valueOnly);
   }
 
   private static Given given(Command<?> command, List<String> words) {

@@ -1,11 +1,11 @@
 package dev.kelvin.cli;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.cli.TransactionText.Transaction;
 import dev.kelvin.client.Method;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.UsageException;
 import dev.kelvin.proto.etcdserverpb.ResponseOp;
-import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.etcdserverpb.TxnResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,19 +15,19 @@ final class Transactions {
   private Transactions() {}
 
   static int run(Given given, Session session) throws IOException {
-    var request = read(session);
-    var response = session.client().call(Method.TXN, request);
+    var transaction = read(session);
+    var response = session.client().call(Method.TXN, transaction.request());
     if (session.form(Session.Form.PLAIN) == Session.Form.JSON) {
       var json = Json.withHeader(response.getHeader());
       content(json, response);
       session.println(json.toString());
     } else {
-      show(request, response, session);
+      show(transaction, response, session);
     }
     return response.getSucceeded() ? Exit.OK : Exit.COMPARE_FAILED;
   }
 
-  private static TxnRequest read(Session session) throws IOException {
+  private static Transaction read(Session session) throws IOException {
     byte[] text;
     try {
       text = SavedText.utf8(session.in().readAllBytes());
@@ -46,11 +46,11 @@ final class Transactions {
     }
   }
 
-  private static void show(TxnRequest request, TxnResponse response, Session session)
+  private static void show(Transaction transaction, TxnResponse response, Session session)
       throws IOException {
     session.println(response.getSucceeded() ? "SUCCESS" : "FAILURE");
     var asked =
-        (response.getSucceeded() ? request.getSuccessList() : request.getFailureList()).iterator();
+        (response.getSucceeded() ? transaction.success() : transaction.failure()).iterator();
     for (var op : response.getResponsesList()) {
       var requested = asked.next();
       session.println("");
@@ -58,15 +58,18 @@ final class Transactions {
         case RESPONSE_PUT -> Keys.show(op.getResponsePut(), session);
         case RESPONSE_DELETE_RANGE -> Keys.show(op.getResponseDeleteRange(), session);
         case RESPONSE_RANGE -> {
-          if (requested.getRequestRange().getCountOnly()) {
+          if (requested.request().getRequestRange().getCountOnly()) {
             session.println(Long.toString(op.getResponseRange().getCount()));
           }
           for (var kv : op.getResponseRange().getKvsList()) {
-            Keys.show(kv, session);
+            if (!requested.valueOnly()) {
+              Keys.line(kv.getKey(), session);
+            }
+            Keys.line(kv.getValue(), session);
           }
         }
-        case RESPONSE_TXN -> show(requested.getRequestTxn(), op.getResponseTxn(), session);
-        case RESPONSE_NOT_SET -> throw new FailedException(Exit.FAILURE, "an unknown answer");
+        case RESPONSE_TXN, RESPONSE_NOT_SET ->
+            throw new FailedException(Exit.FAILURE, "an unknown answer");
       }
     }
   }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import dev.kelvin.proto.etcdserverpb.MoveLeaderResponse;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
@@ -241,6 +242,20 @@ class CommandLineTest {
     try (var node = node(Map.of("KV/Txn", response.build()))) {
       assertEquals(Exit.OK, run("txn", "--endpoints", "127.0.0.1:" + node.getLocalPort()));
       assertEquals("SUCCESS\n\n7\n", out());
+    }
+  }
+
+  @Test
+  void aTransactionLeavesOutKeysWhereAGetAsksForValuesOnly() throws Exception {
+    var response = TxnResponse.newBuilder().setSucceeded(true);
+    var found = response.addResponsesBuilder();
+    var kv = found.getResponseRangeBuilder().addKvsBuilder();
+    kv.setKey(ByteString.copyFromUtf8("a")).setValue(ByteString.copyFromUtf8("1"));
+    response.addResponses(found.build());
+    in = new ByteArrayInputStream("\nget a --value-only\nget a".getBytes(StandardCharsets.UTF_8));
+    try (var node = node(Map.of("KV/Txn", response.build()))) {
+      assertEquals(Exit.OK, run("txn", "--endpoints", "127.0.0.1:" + node.getLocalPort()));
+      assertEquals("SUCCESS\n\n1\n\na\n1\n", out());
     }
   }
 
