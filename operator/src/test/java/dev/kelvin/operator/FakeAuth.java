@@ -14,6 +14,8 @@ import dev.kelvin.proto.etcdserverpb.AuthRoleGetRequest;
 import dev.kelvin.proto.etcdserverpb.AuthRoleGetResponse;
 import dev.kelvin.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
 import dev.kelvin.proto.etcdserverpb.AuthRoleGrantPermissionResponse;
+import dev.kelvin.proto.etcdserverpb.AuthRoleRevokePermissionRequest;
+import dev.kelvin.proto.etcdserverpb.AuthRoleRevokePermissionResponse;
 import dev.kelvin.proto.etcdserverpb.AuthStatusRequest;
 import dev.kelvin.proto.etcdserverpb.AuthStatusResponse;
 import dev.kelvin.proto.etcdserverpb.AuthUserAddRequest;
@@ -44,6 +46,7 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -67,7 +70,7 @@ public final class FakeAuth extends AuthImplBase implements AutoCloseable {
   private final AdminAddress address;
   private final Map<String, String> passwords = new TreeMap<>();
   private final Map<String, Set<String>> users = new TreeMap<>();
-  private final Map<String, Map<String, Permission>> roles = new TreeMap<>();
+  private final Map<String, List<Permission>> roles = new TreeMap<>();
   private boolean enabled;
   private long revision = 1;
 
@@ -79,6 +82,9 @@ public final class FakeAuth extends AuthImplBase implements AutoCloseable {
 
   /** The users of all logins, also of those that were refused. */
   public final List<String> logins = new CopyOnWriteArrayList<>();
+
+  /** The roles from which a permission was revoked, once for each time. */
+  public final List<String> revocations = new CopyOnWriteArrayList<>();
 
   public FakeAuth() throws IOException {
     server =
@@ -252,7 +258,7 @@ public final class FakeAuth extends AuthImplBase implements AutoCloseable {
   public void roleAdd(AuthRoleAddRequest q, StreamObserver<AuthRoleAddResponse> to) {
     change(
         to,
-        () -> roles.put(q.getName(), new TreeMap<>()),
+        () -> roles.put(q.getName(), new ArrayList<>()),
         AuthRoleAddResponse.getDefaultInstance());
   }
 
@@ -261,8 +267,32 @@ public final class FakeAuth extends AuthImplBase implements AutoCloseable {
       AuthRoleGrantPermissionRequest q, StreamObserver<AuthRoleGrantPermissionResponse> to) {
     change(
         to,
-        () -> roles.get(q.getName()).put(q.getPerm().getKey().toStringUtf8(), q.getPerm()),
+        () -> grant(roles.get(q.getName()), q.getPerm()),
         AuthRoleGrantPermissionResponse.getDefaultInstance());
+  }
+
+  /** As in etcd, only the first permission that begins with the same key can be replaced. */
+  private static void grant(List<Permission> all, Permission granted) {
+    int at = all.stream().map(Permission::getKey).toList().indexOf(granted.getKey());
+    if (at >= 0 && all.get(at).getRangeEnd().equals(granted.getRangeEnd())) {
+      all.set(at, granted);
+    } else {
+      all.add(granted);
+    }
+  }
+
+  @Override
+  public void roleRevokePermission(
+      AuthRoleRevokePermissionRequest q, StreamObserver<AuthRoleRevokePermissionResponse> to) {
+    revocations.add(q.getRole());
+    change(
+        to,
+        () ->
+            roles
+                .get(q.getRole())
+                .removeIf(
+                    p -> p.getKey().equals(q.getKey()) && p.getRangeEnd().equals(q.getRangeEnd())),
+        AuthRoleRevokePermissionResponse.getDefaultInstance());
   }
 
   @Override
@@ -273,9 +303,7 @@ public final class FakeAuth extends AuthImplBase implements AutoCloseable {
           if (!roles.containsKey(q.getRole())) {
             throw refusal(ApiError.ROLE_NOT_FOUND);
           }
-          return AuthRoleGetResponse.newBuilder()
-              .addAllPerm(roles.get(q.getRole()).values())
-              .build();
+          return AuthRoleGetResponse.newBuilder().addAllPerm(roles.get(q.getRole())).build();
         });
   }
 

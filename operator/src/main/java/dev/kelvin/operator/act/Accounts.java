@@ -15,6 +15,7 @@ import dev.kelvin.proto.etcdserverpb.AuthDisableRequest;
 import dev.kelvin.proto.etcdserverpb.AuthEnableRequest;
 import dev.kelvin.proto.etcdserverpb.AuthRoleAddRequest;
 import dev.kelvin.proto.etcdserverpb.AuthRoleDeleteRequest;
+import dev.kelvin.proto.etcdserverpb.AuthRoleGetRequest;
 import dev.kelvin.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
 import dev.kelvin.proto.etcdserverpb.AuthRoleRevokePermissionRequest;
 import dev.kelvin.proto.etcdserverpb.AuthUserAddRequest;
@@ -96,26 +97,56 @@ final class Accounts {
       session.call(auth -> auth.roleAdd(request));
     }
     for (var permission : role.granted()) {
-      var request =
-          AuthRoleGrantPermissionRequest.newBuilder()
-              .setName(role.name())
-              .setPerm(
-                  Permission.newBuilder()
-                      .setPermType(Permission.Type.valueOf(permission.access().name()))
-                      .setKey(bytes(permission.range().key()))
-                      .setRangeEnd(bytes(permission.range().end())))
-              .build();
-      session.call(auth -> auth.roleGrantPermission(request));
+      grant(role.name(), permission);
+      // A grant replaces only the first of the permissions that begin with the same key.
+      if (allowsMore(role.name(), permission)) {
+        revoke(role.name(), permission.range());
+        grant(role.name(), permission);
+      }
     }
     for (var range : role.revoked()) {
-      var request =
-          AuthRoleRevokePermissionRequest.newBuilder()
-              .setRole(role.name())
-              .setKey(bytes(range.key()))
-              .setRangeEnd(bytes(range.end()))
-              .build();
-      session.call(auth -> auth.roleRevokePermission(request));
+      revoke(role.name(), range);
     }
+  }
+
+  /** Whether a role has more access to the range of a permission than this permission gives. */
+  private boolean allowsMore(String role, Auth.Permission permission) throws AdminException {
+    if (permission.access() == Auth.Access.READWRITE) {
+      return false;
+    }
+    var wanted = encode(permission);
+    var request = AuthRoleGetRequest.newBuilder().setRole(role).build();
+    return session.call(auth -> auth.roleGet(request)).getPermList().stream()
+        .filter(p -> p.getKey().equals(wanted.getKey()))
+        .filter(p -> p.getRangeEnd().equals(wanted.getRangeEnd()))
+        .anyMatch(p -> p.getPermType() != wanted.getPermType());
+  }
+
+  private void grant(String role, Auth.Permission permission) throws AdminException {
+    var request =
+        AuthRoleGrantPermissionRequest.newBuilder()
+            .setName(role)
+            .setPerm(encode(permission))
+            .build();
+    session.call(auth -> auth.roleGrantPermission(request));
+  }
+
+  private void revoke(String role, Auth.Range range) throws AdminException {
+    var request =
+        AuthRoleRevokePermissionRequest.newBuilder()
+            .setRole(role)
+            .setKey(bytes(range.key()))
+            .setRangeEnd(bytes(range.end()))
+            .build();
+    session.call(auth -> auth.roleRevokePermission(request));
+  }
+
+  private static Permission encode(Auth.Permission permission) {
+    return Permission.newBuilder()
+        .setPermType(Permission.Type.valueOf(permission.access().name()))
+        .setKey(bytes(permission.range().key()))
+        .setRangeEnd(bytes(permission.range().end()))
+        .build();
   }
 
   private static ByteString bytes(String key) {

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Translates the users of a spec, and what was read of those of the cluster, into facts. */
 final class AuthFacts {
@@ -55,15 +56,21 @@ final class AuthFacts {
     return Objects.requireNonNullElse(field, List.of());
   }
 
-  /** A range can be declared twice, once for reading and once for writing. */
   private static Set<Permission> permissions(List<dev.kelvin.operator.crd.Auth.Permission> all) {
-    Map<Range, Access> byRange = new HashMap<>();
-    for (var one : listed(all)) {
-      byRange.merge(
-          range(one),
-          Access.valueOf(one.access().name().toUpperCase(Locale.ROOT)),
-          (a, b) -> a == b ? a : Access.READWRITE);
-    }
+    return joined(listed(all).stream().map(AuthFacts::permission));
+  }
+
+  private static Permission permission(dev.kelvin.operator.crd.Auth.Permission declared) {
+    var access = Access.valueOf(declared.access().name().toUpperCase(Locale.ROOT));
+    return new Permission(access, range(declared));
+  }
+
+  /** Returns one permission for each range, which allows all that those for this range allow. */
+  static Set<Permission> joined(Stream<Permission> all) {
+    var byRange =
+        all.collect(
+            Collectors.toMap(
+                Permission::range, Permission::access, (a, b) -> a == b ? a : Access.READWRITE));
     return byRange.entrySet().stream()
         .map(e -> new Permission(e.getValue(), e.getKey()))
         .collect(Collectors.toSet());

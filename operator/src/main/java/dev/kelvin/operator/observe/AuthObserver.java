@@ -234,11 +234,12 @@ final class AuthObserver {
               role ->
                   roles.put(
                       name,
-                      role.getPermList().stream()
-                          // Any client can grant a type that etcd does not have. It allows nothing.
-                          .filter(granted -> granted.getPermType() != Type.UNRECOGNIZED)
-                          .map(AuthObserver::permission)
-                          .collect(Collectors.toSet())));
+                      AuthFacts.joined(
+                          role.getPermList().stream()
+                              // Any client can grant a type that etcd does not have. It allows
+                              // nothing.
+                              .filter(granted -> granted.getPermType() != Type.UNRECOGNIZED)
+                              .map(AuthObserver::permission))));
     }
     Map<String, Set<String>> users = new HashMap<>();
     for (var name : names.users()) {

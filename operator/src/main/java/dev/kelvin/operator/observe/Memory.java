@@ -166,6 +166,10 @@ public final class Memory {
    */
   public void refused(Step step, AdminException why) {
     rootLocked |= step instanceof Step.ApplyUser && why.is(ApiError.INVALID_AUTH_MANAGEMENT);
+    if (why.is(ApiError.ROLE_NOT_FOUND)) {
+      // The other changes of a user are carried out without that role.
+      done(step);
+    }
   }
 
   /**

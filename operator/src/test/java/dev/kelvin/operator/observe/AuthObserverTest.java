@@ -192,6 +192,18 @@ class AuthObserverTest {
   }
 
   @Test
+  void aPermissionForAPrefixChangesBesideOneForTheSameKey() throws AdminException {
+    var key = new Permission(Access.READ, new Range(READS.range().key(), ""));
+    var wider = new Permission(Access.READWRITE, READS.range());
+    act(new Step.ApplyRole("reader", true, List.of(key, READS), List.of()));
+    act(new Step.ApplyRole("reader", false, List.of(wider), List.of()));
+    assertEquals(Map.of("reader", Set.of(key, wider)), present().grants().orElseThrow().roles());
+    assertEquals(List.of(), node.revocations, "clients could read all the time");
+    act(new Step.ApplyRole("reader", false, List.of(READS), List.of()));
+    assertEquals(Map.of("reader", Set.of(key, READS)), present().grants().orElseThrow().roles());
+  }
+
+  @Test
   void nobodyLogsInAgainWhileNothingChanges() throws AdminException {
     enable();
     look();
@@ -256,6 +268,17 @@ class AuthObserverTest {
         AdminException.class,
         () -> act(new Step.ApplyUser("app", false, true, roles, List.of("reader"))));
     assertEquals(Set.of("root"), present().grants().orElseThrow().users().get("app"));
+    assertEquals(Set.of(), present().wrong());
+  }
+
+  @Test
+  void aPasswordIsSetOnlyOnceAlthoughARoleIsMissingAndLoginsCrowd() throws AdminException {
+    enable();
+    look();
+    node.busy = "app";
+    secret("shop", "another");
+    var step = new Step.ApplyUser("app", false, true, List.of("missing"), List.of());
+    memory.refused(step, assertThrows(AdminException.class, () -> act(step)));
     assertEquals(Set.of(), present().wrong());
   }
 
