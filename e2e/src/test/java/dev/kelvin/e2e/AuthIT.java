@@ -48,6 +48,12 @@ class AuthIT {
       refused(etcdctl, first + "get /bank/price", "etcdserver: permission denied");
       refused(etcdctl, first + "put /shop/price 6", "etcdserver: permission denied");
 
+      allowBesideThePrefix("read");
+      allowBesideThePrefix("readwrite");
+      etcdctl.run(first + "put /shop/ open");
+      allowBesideThePrefix("read");
+      refused(etcdctl, first + "put /shop/ closed", "etcdserver: permission denied");
+
       SCENARIO.kubectl("patch secret reader -p '{\"stringData\": {\"password\": \"second\"}}'");
       Await.until(
           "the operator notices the new password",
@@ -66,5 +72,16 @@ class AuthIT {
       assertEquals("/bank/price\n8\n", etcdctl.run("get /bank/price"));
       assertTrue(etcdctl.run("user list").contains("reader"), "users stay");
     }
+  }
+
+  /** Gives the role a second permission that begins with the same key as its first one. */
+  private static void allowBesideThePrefix(String access) {
+    CLUSTER.patch(
+        """
+        {"auth": {"roles": [{"name": "shop", "permissions": [
+          {"access": "read", "prefix": "/shop/"}, {"access": "%s", "key": "/shop/"}]}]}}
+        """
+            .formatted(access));
+    CLUSTER.awaitSettled(1);
   }
 }
