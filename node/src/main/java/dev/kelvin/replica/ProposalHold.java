@@ -1,14 +1,17 @@
 package dev.kelvin.replica;
 
 /**
- * Decides whether the leader holds a single proposal for a moment, so that it shares its batch with
- * the next one. A batch costs the members almost the same for one proposal as for two.
+ * Decides whether the leader holds one or two proposals for a moment, so that they share their
+ * batch with the next one. A batch costs the members almost the same for one proposal as for three.
  *
- * <p>A client that waits for each answer sends no next proposal. So after each hold in vain, more
- * proposals pass without one. Used only by the raft loop.
+ * <p>Clients that wait for each answer send no next proposal. So after each hold in vain, more
+ * small batches pass without one. Used only by the raft loop.
  */
 final class ProposalHold {
-  /** The most single proposals that pass between two holds. */
+  /** The number of proposals that ends a hold. */
+  static final int ENOUGH = 3;
+
+  /** The most small batches that pass between two holds. */
   private static final int MAX_PAUSE = 1024;
 
   private enum State {
@@ -19,7 +22,7 @@ final class ProposalHold {
 
   private State state = State.NONE;
 
-  /** Number of single proposals that pass after a hold in vain. */
+  /** Number of small batches that pass after a hold in vain. */
   private int pause = 16;
 
   private int pauseLeft = pause;
@@ -28,7 +31,7 @@ final class ProposalHold {
     return state == State.HOLDING;
   }
 
-  /** Lets the proposal that is held go on alone. */
+  /** Lets the proposals that are held go on, although they are few. */
   void expire() {
     if (isActive()) {
       state = State.EXPIRED;
@@ -38,10 +41,10 @@ final class ProposalHold {
   /**
    * Returns whether the waiting proposals stay where they are, although they could be taken now.
    *
-   * @param single whether this member is the leader, and exactly one proposal waits
+   * @param waiting the number of these proposals; 0 if this member is not the leader
    */
-  boolean keeps(boolean single) {
-    if (!single) {
+  boolean keeps(int waiting) {
+    if (waiting == 0 || waiting >= ENOUGH) {
       if (state != State.NONE) {
         pause /= 2;
       }

@@ -164,7 +164,7 @@ final class RaftLoop {
     return !mailbox.isEmptyButForProposals()
         || reads.due(raft)
         || proposer.due()
-        || (!gather && waitingProposals() > (hold.isActive() ? 1 : 0));
+        || (!gather && waitingProposals() >= (hold.isActive() ? ProposalHold.ENOUGH : 1));
   }
 
   private int waitingProposals() {
@@ -221,7 +221,7 @@ final class RaftLoop {
       }
       reads.add(read);
     }
-    boolean taking = !gated() && !hold.keeps(raft.isLeader() && waitingProposals() == 1);
+    boolean taking = !gated() && !hold.keeps(raft.isLeader() ? waitingProposals() : 0);
     if (taking) {
       takeProposals();
     }

@@ -328,14 +328,14 @@ public final class RaftReplica implements Replica, Transport.Receiver {
   }
 
   /**
-   * Whether a proposal waits for another one after the last {@link #raftStep}. The caller decides
-   * how long, with {@link #endHold}. Only for the thread of the raft loop.
+   * Whether proposals wait for another one after the last {@link #raftStep}. The caller decides how
+   * long, with {@link #endHold}. Only for the thread of the raft loop.
    */
   public boolean holdsProposal() {
     return raftLoop.hold.isActive();
   }
 
-  /** Lets the next {@link #raftStep} take a proposal that is held. Only for its thread. */
+  /** Lets the next {@link #raftStep} take the proposals that are held. Only for its thread. */
   public void endHold() {
     raftLoop.hold.expire();
   }

@@ -18,7 +18,7 @@ public final class ReplicaThreads {
   public static final long TICK = TimeUnit.MILLISECONDS.toNanos(10);
 
   /** The longest time for which a {@link ProposalHold} lasts, in nanoseconds. */
-  private static final long HOLD = TimeUnit.MILLISECONDS.toNanos(2);
+  private static final long HOLD = TimeUnit.MILLISECONDS.toNanos(3);
 
   private static final long IDLE = TimeUnit.SECONDS.toNanos(1);
 

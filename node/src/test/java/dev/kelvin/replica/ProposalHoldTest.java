@@ -4,50 +4,53 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProposalHoldTest {
   private final ProposalHold hold = new ProposalHold();
 
   /**
-   * Returns how many of some single proposals are held.
+   * Returns how many of some batches are held. Each begins with a single proposal.
    *
-   * @param followed whether the next proposal comes during a hold
+   * @param sizes the number of proposals that can come within the time of a hold, at most three
    */
-  private int held(int proposals, BooleanSupplier followed) {
+  private int held(int batches, IntSupplier sizes) {
     int held = 0;
-    for (int i = 0; i < proposals; i++) {
-      if (hold.keeps(true)) {
+    for (int i = 0; i < batches; i++) {
+      if (hold.keeps(1)) {
         held++;
-        assertTrue(hold.keeps(true), "other work of the loop does not end it");
-        boolean alone = !followed.getAsBoolean();
-        if (alone) {
+        int size = sizes.getAsInt();
+        assertTrue(hold.keeps(Math.min(size, 2)), "it lasts until a third proposal comes");
+        if (size < 3) {
           hold.expire();
         }
-        assertFalse(hold.keeps(alone));
+        assertFalse(hold.keeps(size));
       }
     }
     return held;
   }
 
-  @Test
-  void aClientThatWaitsForEachAnswerIsHardlyEverDelayed() {
-    held(1000, () -> true);
-    assertTrue(held(10_000, () -> false) < 20);
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void clientsThatWaitForEachAnswerAreHardlyEverDelayed(int clients) {
+    held(1000, () -> 3);
+    assertTrue(held(10_000, () -> clients) < 20);
   }
 
   @Test
-  void aSteadyStreamIsPairedAlsoAfterALongQuietTime() {
-    held(10_000, () -> false);
-    held(1100, () -> true);
-    assertEquals(1000, held(1000, () -> true));
+  void aSteadyStreamIsGatheredAlsoAfterALongQuietTime() {
+    held(10_000, () -> 1);
+    held(1100, () -> 3);
+    assertEquals(1000, held(1000, () -> 3));
   }
 
   @Test
-  void gapsInAStreamCostFewPairs() {
-    held(100, () -> true);
+  void gapsInAStreamCostFewHolds() {
+    held(100, () -> 3);
     int[] holds = {0};
-    assertTrue(held(1000, () -> ++holds[0] % 10 != 0) > 850);
+    assertTrue(held(1000, () -> ++holds[0] % 10 == 0 ? 1 : 3) > 850);
   }
 }
