@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 /** All disks take longer for a write than an election, as on a machine that is overloaded. */
 class SlowDisksSimulationTest {
-  private static final int CLUSTERS = 5;
+  private static final int CLUSTERS = 30;
   private static final long WRITE = 1200 * Scheduler.MILLISECOND;
   private static final long TIME = 120 * Scheduler.SECOND;
 
