@@ -328,10 +328,10 @@ public final class RaftReplica implements Replica, Transport.Receiver {
   }
 
   /**
-   * Whether proposals wait for another one after the last {@link #raftStep}. The caller decides how
-   * long, with {@link #endHold}. Only for the thread of the raft loop.
+   * Whether proposals wait for more after the last {@link #raftStep}. The caller decides how long,
+   * with {@link #endHold}. Only for the thread of the raft loop.
    */
-  public boolean holdsProposal() {
+  public boolean holdsProposals() {
     return raftLoop.hold.isActive();
   }
 

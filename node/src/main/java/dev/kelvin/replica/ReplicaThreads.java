@@ -105,12 +105,12 @@ public final class ReplicaThreads {
       nextTick += TICK;
       replica.tick();
     }
-    boolean held = replica.holdsProposal();
+    boolean held = replica.holdsProposals();
     if (held && now - holdEnd >= 0) {
       replica.endHold();
     }
     boolean worked = replica.raftStep();
-    if (replica.holdsProposal()) {
+    if (replica.holdsProposals()) {
       holdEnd = held ? holdEnd : now + HOLD;
       ringBy(holdEnd);
     }

@@ -118,7 +118,7 @@ final class Life implements ReplicaEvents {
   /** As in a real node, a tick wakes the raft loop only if that loop awaits it. */
   private void tick() {
     replica.tick();
-    boolean awaited = ++sleptTicks >= replica.awaitedTicks() || replica.holdsProposal();
+    boolean awaited = ++sleptTicks >= replica.awaitedTicks() || replica.holdsProposals();
     replica.endHold();
     loops.subList(awaited ? 0 : 1, loops.size()).forEach(Loop::wake);
   }
