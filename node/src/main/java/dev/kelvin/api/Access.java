@@ -41,7 +41,8 @@ public final class Access {
   /**
    * Returns the client of a stream. If its token is valid now, it stays the same user until the
    * stream ends, the user's password changes or authentication is switched off, even if the token
-   * does not live as long.
+   * does not live as long. A token for users that this node has not applied yet stays a token: the
+   * password that the node knows may be an earlier one.
    */
   public Caller ofStream(Caller caller) {
     if (!(caller instanceof Caller.Token)) {
@@ -50,7 +51,7 @@ public final class Access {
     var rights = rights(caller);
     var client = rights.client();
     var user =
-        client.revision() < rights.state().revision() ? null : rights.state().user(client.user());
+        client.revision() == rights.state().revision() ? rights.state().user(client.user()) : null;
     return user == null
         ? caller
         : new Caller.LoggedIn(user.getName(), user.getPasswordHash(), client.revision());

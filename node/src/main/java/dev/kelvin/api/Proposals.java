@@ -6,13 +6,9 @@ import dev.kelvin.replica.Replica;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.store.CommandKind;
 import dev.kelvin.store.Outcome;
-import java.util.function.Consumer;
 
 /** Passes checked requests to the replica, and answers them when they are applied. */
 final class Proposals {
-  /** Of a request whose client was identified before users or roles changed. */
-  private static final Outcome OUTDATED = new Outcome.Failed(ApiError.OLD_AUTH_REVISION);
-
   private final Node node;
   private final Access access;
   private final SpaceQuota quota;
@@ -24,57 +20,22 @@ final class Proposals {
   }
 
   /**
-   * Submits a request while authentication is off.
+   * Submits a request. The cluster refuses it if users or roles change before it is applied, or if
+   * authentication is switched on. This node then identifies the client again, and submits the
+   * request again if that succeeds.
    *
    * @param cost bytes that the request takes of the space quota
    */
   void submit(CommandKind kind, byte[] payload, long cost, Exchange exchange) {
-    submit(
-        kind,
-        Principal.NOBODY,
-        payload,
-        cost,
-        exchange,
-        outcome -> Answers.give(exchange, outcome));
-  }
-
-  /**
-   * Submits a request of a user. If users or roles change before it is applied, the cluster refuses
-   * it. This node then identifies the client again, and submits the request again if that succeeds.
-   */
-  void submitForUser(CommandKind kind, byte[] payload, long cost, Exchange exchange) {
-    submitFor(client(exchange), kind, payload, cost, exchange);
+    submit(client(exchange), kind, payload, cost, exchange);
   }
 
   private Principal client(Exchange exchange) {
-    return access.rights(exchange.caller()).client();
-  }
-
-  private void submitFor(
-      Principal client, CommandKind kind, byte[] payload, long cost, Exchange exchange) {
-    submit(
-        kind,
-        client,
-        payload,
-        cost,
-        exchange,
-        outcome -> {
-          var now = OUTDATED.equals(outcome) ? client(exchange) : client;
-          if (now.revision() > client.revision()) {
-            submitFor(now, kind, payload, cost, exchange);
-          } else {
-            Answers.give(exchange, outcome);
-          }
-        });
+    return access.isOn() ? access.rights(exchange.caller()).client() : Principal.NOBODY;
   }
 
   private void submit(
-      CommandKind kind,
-      Principal client,
-      byte[] payload,
-      long cost,
-      Exchange exchange,
-      Consumer<Outcome> then) {
+      Principal client, CommandKind kind, byte[] payload, long cost, Exchange exchange) {
     var member = node.member();
     if (member.isEmpty()) {
       exchange.refuse(ApiError.STOPPED);
@@ -93,7 +54,16 @@ final class Proposals {
         new Replica.Completion() {
           @Override
           public void done(Outcome outcome) {
-            Answers.guarded(exchange, () -> then.accept(outcome));
+            Answers.guarded(exchange, () -> answer(outcome));
+          }
+
+          private void answer(Outcome outcome) {
+            var now = isOutdated(outcome) ? client(exchange) : client;
+            if (now.revision() > client.revision()) {
+              submit(now, kind, payload, cost, exchange);
+            } else {
+              Answers.give(exchange, outcome);
+            }
           }
 
           @Override
@@ -101,5 +71,10 @@ final class Proposals {
             exchange.refuse(failure.error());
           }
         });
+  }
+
+  private static boolean isOutdated(Outcome outcome) {
+    return outcome instanceof Outcome.Failed(var error)
+        && (error.equals(ApiError.OLD_AUTH_REVISION) || error.equals(ApiError.USER_EMPTY));
   }
 }

@@ -436,10 +436,8 @@ public final class RequestHandler {
     var error = refusal(exchange, fault, payload);
     if (error != null) {
       exchange.refuse(error);
-    } else if (access.isOn()) {
-      require(request, exchange, () -> proposals.submitForUser(kind, payload, cost, exchange));
     } else {
-      proposals.submit(kind, payload, cost, exchange);
+      require(request, exchange, () -> proposals.submit(kind, payload, cost, exchange));
     }
   }
 

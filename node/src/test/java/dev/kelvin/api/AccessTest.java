@@ -10,7 +10,10 @@ import dev.kelvin.auth.AuthState;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.auth.Users;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.login.Authenticator;
 import dev.kelvin.login.Caller;
+import dev.kelvin.login.JwtSettings;
+import dev.kelvin.login.LoginSettings;
 import dev.kelvin.login.Received;
 import dev.kelvin.proto.etcdserverpb.AlarmRequest;
 import dev.kelvin.proto.etcdserverpb.CompactionRequest;
@@ -22,11 +25,14 @@ import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.store.Outcome;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What a node takes from its clients while authentication is on. */
 class AccessTest {
@@ -142,6 +148,24 @@ class AccessTest {
   }
 
   @Test
+  void aNodeThatLearnsOfAuthenticationFromAWriteRepeatsItForItsUser() {
+    node.store.auth = AuthState.NONE;
+    node.replica.outcome = new Outcome.Failed(ApiError.USER_EMPTY);
+    node.replica.holdBack = true;
+    var user = put("ann", "a");
+    var nobody = put("", "a");
+    node.store.auth = auth;
+    node.replica.release();
+    user.runDue();
+    assertEquals(ApiError.USER_EMPTY, nobody.answer());
+    assertEquals(Users.client(auth, "ann"), node.replica.lastClient);
+
+    node.replica.outcome = null;
+    node.replica.release();
+    assertEquals(new Outcome.PutDone(2), user.answer());
+  }
+
+  @Test
   void aReadEndsWithTheRightToRead() {
     assertInstanceOf(Outcome.Done.class, get("ann", "b").answer());
     assertEquals(ApiError.PERMISSION_DENIED, get("ann", "c").answer());
@@ -183,6 +207,23 @@ class AccessTest {
     assertNull(access.refusal(range, client));
     node.store.auth = Users.after(auth, Users.changePassword("ann", "another hash"));
     assertEquals(ApiError.INVALID_AUTH_TOKEN, access.refusal(range, client));
+  }
+
+  @Test
+  void aStreamOutlivesANewPasswordThatItsTokenIsFor(@TempDir Path dir) throws Exception {
+    var secret = Files.writeString(dir.resolve("secret"), "s".repeat(32));
+    var ttl = Duration.ofMinutes(5);
+    var jwt = new JwtSettings("HS256", null, secret, ttl);
+    try (var authenticator = new Authenticator(new LoginSettings(jwt, ttl, 4))) {
+      var latest = Users.after(auth, Users.changePassword("ann", "new hash"));
+      var token = new Received<String>();
+      authenticator.token(
+          () -> latest, new Caller.LoggedIn("ann", bytes("new hash"), latest.revision()), token);
+      var access = new Access(node, authenticator);
+      var client = access.ofStream(new Caller.Token((String) token.await()));
+      node.store.auth = latest;
+      assertNull(access.refusal(RangeRequest.newBuilder().setKey(bytes("a")).build(), client));
+    }
   }
 
   @Test

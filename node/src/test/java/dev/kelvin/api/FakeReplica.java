@@ -28,7 +28,7 @@ public final class FakeReplica implements Replica {
   public volatile boolean holdBack;
 
   /** Applies the proposals. */
-  volatile BiFunction<CommandKind, byte[], Outcome> store;
+  public volatile BiFunction<CommandKind, byte[], Outcome> store;
 
   /** Of the last proposal. */
   public volatile byte[] lastPayload;

@@ -5,7 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kelvin.api.Handlers;
+import dev.kelvin.auth.Users;
+import dev.kelvin.error.ApiError;
+import dev.kelvin.login.Received;
 import dev.kelvin.membership.NodeState;
+import dev.kelvin.store.Outcome;
 import io.quarkus.test.junit.QuarkusTest;
 import jakarta.json.Json;
 import java.io.ByteArrayInputStream;
@@ -14,6 +19,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,6 +100,24 @@ class RestTest extends ServerTestBase {
         415,
         "the body is the value as it is: no content encoding gzip",
         send("PUT", "/v1/kv/a", body, "Content-Encoding", "gzip"));
+  }
+
+  @Test
+  void aNodeThatLearnsOfAuthenticationFromARequestChecksItsPassword() throws Exception {
+    var hash = new Received<String>();
+    Handlers.AUTHENTICATOR.hash("pencil", hash);
+    var stored = Base64.getDecoder().decode((String) hash.await());
+    var password = Users.changePassword("ann", new String(stored, StandardCharsets.UTF_8));
+    fake.replica.store =
+        (_, _) -> {
+          fake.store.auth = Users.after(Users.rootAndAnn(), password);
+          fake.replica.store = fake.store::apply;
+          return new Outcome.Failed(ApiError.USER_EMPTY);
+        };
+    var basic = Base64.getEncoder().encodeToString("ann:pencil".getBytes(StandardCharsets.UTF_8));
+    var put = send("PUT", "/v1/kv/anns", "Authorization", "Basic " + basic);
+    assertEquals(200, put.statusCode(), text(put));
+    assertEquals("ann", fake.replica.lastClient.user());
   }
 
   @Test

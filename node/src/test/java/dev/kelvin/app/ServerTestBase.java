@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.kelvin.api.FakeNode;
+import dev.kelvin.auth.AuthState;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.runtime.Node;
 import io.grpc.Channel;
@@ -56,6 +57,8 @@ abstract class ServerTestBase {
     fake.caughtUpAgo = 0;
     fake.store.compactRevision = 0;
     fake.replica.failure = null;
+    fake.replica.store = fake.store::apply;
+    fake.store.auth = AuthState.NONE;
     fake.store.cold = false;
     fake.store.broken = false;
     channel = NettyChannelBuilder.forAddress("localhost", grpcPort()).usePlaintext().build();

@@ -42,24 +42,38 @@ final class ResourceExchange {
       Function<ApiError, Response> refusal) {
     return Uni.createFrom()
         .emitter(
-            emitter -> {
-              var executor = RequestEventLoop.current();
-              Consumer<ApiError> refused = error -> emitter.complete(refusal.apply(error));
-              new CallerLookup(
-                      http,
-                      requests,
-                      executor,
-                      caller ->
-                          request.accept(
-                              new HttpExchange(
-                                  http,
-                                  executor,
-                                  caller,
-                                  outcome -> emitter.complete(response.apply(outcome)),
-                                  refused)),
-                      refused)
-                  .start();
-            });
+            emitter ->
+                start(
+                    http,
+                    requests,
+                    request,
+                    outcome -> emitter.complete(response.apply(outcome)),
+                    error -> emitter.complete(refusal.apply(error))));
+  }
+
+  /**
+   * A password is ignored while authentication is off. So a request begins again if this node
+   * learns only from its refusal that authentication is on.
+   */
+  private static void start(
+      HttpServerRequest http,
+      RequestHandler requests,
+      Consumer<Exchange> request,
+      Consumer<Outcome> answer,
+      Consumer<ApiError> refusal) {
+    var executor = RequestEventLoop.current();
+    boolean off = !requests.access().isOn();
+    Consumer<ApiError> refused =
+        error -> {
+          if (off && error.equals(ApiError.USER_EMPTY) && requests.access().isOn()) {
+            start(http, requests, request, answer, refusal);
+          } else {
+            refusal.accept(error);
+          }
+        };
+    Consumer<Caller> next =
+        caller -> request.accept(new HttpExchange(http, executor, caller, answer, refused));
+    new CallerLookup(http, requests, executor, next, refused).start();
   }
 
   private record HttpExchange(
