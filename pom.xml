@@ -301,6 +301,7 @@
           <java>
             <includes>
               <include>src/*/java/**/*.java</include>
+              <include>packaging/*.java</include>
             </includes>
             <googleJavaFormat>
               <version>${google-java-format.version}</version>

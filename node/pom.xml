@@ -173,10 +173,26 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- After the packaging: `kelvin train`, recorded for the starts to come (bin/kelvin). -->
+        <!-- After the packaging: fewer jars, and `kelvin train`, recorded for the starts to come (bin/kelvin). -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
+          <execution>
+            <id>merge-libraries</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <!-- Also in the Dockerfile, which skips the training. -->
+              <skip>false</skip>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>${project.basedir}/../packaging/MergeLibraries.java</argument>
+                <argument>${project.build.directory}/kelvin/kelvin.jar</argument>
+              </arguments>
+            </configuration>
+          </execution>
           <execution>
             <id>train</id>
             <phase>package</phase>
