@@ -47,12 +47,16 @@ final class Certification implements Concern {
     if (!issued.authorities().containsAll(source.authorities())) {
       return Optional.of(new Step.ApplyCertificates(false));
     }
+    boolean sameIssuers = issued.issuers().equals(source.issuers());
+    // If only the operator's CA changes, the present certificates are still good. If somebody else
+    // adds or removes a CA, the Secrets have to follow.
     boolean due =
-        !issued.origin().equals(source.origin()) || (tls.own() && issued.isDue(view.now()));
-    boolean oneAuthority = issued.authorities().equals(source.authorities());
+        !issued.origin().equals(source.origin())
+            || (tls.own() ? issued.isDue(view.now()) : !sameIssuers);
+    boolean sameTrust = sameIssuers && issued.authorities().equals(source.authorities());
     // Nodes do not read files with an expired certificate, so they would never trust a new CA.
     boolean expired = view.now().isAfter(issued.end());
-    return due && (oneAuthority || areInUse(view, issued) || expired)
+    return due && (sameTrust || areInUse(view, issued) || expired)
         ? Optional.of(new Step.ApplyCertificates(true))
         : Optional.empty();
   }

@@ -49,13 +49,17 @@ public record Tls(
    * Certificates of a cluster.
    *
    * @param authorities digests of the CAs that have to be trusted, or are trusted
+   * @param issuers digests of the CAs that came with the certificates, without those that were
+   *     added to {@code authorities} before or afterwards
    * @param origin digest of what the certificates are made from. New ones are needed if it changes.
    * @param begin when the first one becomes valid
    * @param end when the first one expires
    */
-  public record Certificates(Set<String> authorities, String origin, Instant begin, Instant end) {
+  public record Certificates(
+      Set<String> authorities, Set<String> issuers, String origin, Instant begin, Instant end) {
     public Certificates {
       authorities = Set.copyOf(authorities);
+      issuers = Set.copyOf(issuers);
     }
 
     /** Whether it is time for new ones: two thirds of their time are over. */

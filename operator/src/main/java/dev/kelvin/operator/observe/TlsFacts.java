@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -43,16 +43,9 @@ final class TlsFacts {
         seen.pods().stream().map(PodTls::of).collect(Collectors.toSet()),
         own,
         trouble.orElse(""),
-        source.map(
-            files ->
-                certificates(files, secrets.authorities(), origin(secrets.marks(cluster), own))),
+        source.map(files -> source(files, secrets.authorities(), secrets.marks(cluster))),
         CertificateFiles.usable(secrets.nodes())
-            .map(
-                files ->
-                    certificates(
-                        files,
-                        files.authorities(),
-                        origin(secrets, effective.certificate().isEmpty(), own))),
+            .map(files -> issued(files, secrets, effective.certificate().isEmpty())),
         areInUse(seen));
   }
 
@@ -96,40 +89,44 @@ final class TlsFacts {
     }
   }
 
+  private static Certificates source(
+      CertificateFiles files, Authorities authorities, Map<String, String> marks) {
+    var credential = files.credential();
+    var digests = authorities.digests();
+    return new Certificates(
+        digests, digests, marks.get(Names.ORIGIN), credential.start(), credential.end());
+  }
+
   /**
-   * What the certificates were made from; empty if that of applications is missing, so that both
-   * are made anew.
+   * The certificates that nodes get. Their origin is empty if that of applications is missing or
+   * has another one, so that both are made anew.
    *
    * @param both whether applications are to have one
    */
-  private static String origin(Secrets secrets, boolean both, boolean own) {
-    var origin = origin(annotations(secrets.nodes()), own);
+  private static Certificates issued(CertificateFiles files, Secrets secrets, boolean both) {
+    var origin = annotation(secrets.nodes(), Names.ORIGIN);
+    var issuers = issuers(secrets.nodes());
     boolean complete =
         CertificateFiles.usable(secrets.clients()).isPresent()
-            && origin.equals(origin(annotations(secrets.clients()), own));
-    return complete || !both ? origin : "";
-  }
-
-  private static Map<String, String> annotations(Secret secret) {
-    return Optional.ofNullable(secret).map(s -> s.getMetadata().getAnnotations()).orElse(Map.of());
-  }
-
-  /**
-   * What certificates are made from, by the annotations of their Secret. If only the operator's CA
-   * changes, the present certificates are still good. If somebody else adds or removes a CA, the
-   * Secrets have to follow.
-   */
-  private static String origin(Map<String, String> marks, boolean own) {
-    var origin = marks.getOrDefault(Names.ORIGIN, "");
-    return own || origin.isEmpty()
-        ? origin
-        : origin + new TreeSet<>(List.of(marks.getOrDefault(Names.ISSUERS, "").split(",")));
-  }
-
-  private static Certificates certificates(
-      CertificateFiles files, Authorities authorities, String origin) {
+            && origin.equals(annotation(secrets.clients(), Names.ORIGIN))
+            && issuers.equals(issuers(secrets.clients()));
     var credential = files.credential();
-    return new Certificates(authorities.digests(), origin, credential.start(), credential.end());
+    return new Certificates(
+        files.authorities().digests(),
+        issuers,
+        complete || !both ? origin : "",
+        credential.start(),
+        credential.end());
+  }
+
+  private static Set<String> issuers(Secret secret) {
+    return Set.copyOf(List.of(annotation(secret, Names.ISSUERS).split(",")));
+  }
+
+  private static String annotation(Secret secret, String name) {
+    return Optional.ofNullable(secret.getMetadata().getAnnotations())
+        .map(annotations -> annotations.get(name))
+        .orElse("");
   }
 
   /** Whether all nodes with TLS that answer use the certificate that their pods mount. */

@@ -164,8 +164,8 @@ class IssuanceTest {
     issue(true);
     assertTrue(trusted().containsAll(both.digests()));
     source = next;
-    assertNotEquals(
-        facts().source().orElseThrow().origin(), facts().issued().orElseThrow().origin());
+    assertEquals(both.digests(), facts().issued().orElseThrow().issuers());
+    assertEquals(files(next).authorities().digests(), facts().source().orElseThrow().issuers());
     issue(true);
     assertEquals(files(next).authorities().digests(), trusted());
   }
@@ -186,6 +186,7 @@ class IssuanceTest {
         facts().source().orElseThrow().origin(),
         facts().issued().orElseThrow().origin(),
         "they are not written again");
+    assertEquals(files.authorities().digests(), facts().issued().orElseThrow().issuers());
     assertEquals(both.digests(), trusted());
   }
 

@@ -17,10 +17,15 @@ import org.junit.jupiter.api.Test;
 class CertificationTest {
   private static final Duration DAY = Duration.ofDays(1);
 
-  /** Certificates for a year, of which so many days are over. */
+  /** Certificates of the first CA for a year, of which so many days are over. */
   private static Certificates certificates(int daysOver, String origin, String... authorities) {
     var begin = Given.NOW.minus(DAY.multipliedBy(daysOver));
-    return new Certificates(Set.of(authorities), origin, begin, begin.plus(DAY.multipliedBy(365)));
+    return new Certificates(
+        Set.of(authorities),
+        Set.of(authorities[0]),
+        origin,
+        begin,
+        begin.plus(DAY.multipliedBy(365)));
   }
 
   private static Certificates fresh(String... authorities) {
@@ -146,6 +151,35 @@ class CertificationTest {
     var due = certificates(250, "names", "a", "b");
     assertEquals("AsSpecified", issued(source, due, false).waits());
     assertEquals(new Step.ApplyCertificates(true), issued(source, due, true).step());
+  }
+
+  /** A certificate in a Secret of somebody else, whose {@code ca.crt} has these CAs. */
+  private static Certificates provided(String origin, String... authorities) {
+    var all = Set.of(authorities);
+    return new Certificates(all, all, origin, Given.NOW, Given.NOW.plus(DAY.multipliedBy(365)));
+  }
+
+  private static Given copied(Certificates source, Certificates issued, boolean inUse) {
+    var mode = Mode.REQUIRED;
+    return given(
+        new Tls(
+            mode, mode, Set.of(mode), false, "", Optional.of(source), Optional.of(issued), inUse));
+  }
+
+  @Test
+  void aProvidedCertificateWaitsUntilAllTrustTheCaThatCameWithIt() {
+    var source = provided("second", "a", "b");
+    var trusting = certificates(1, "first", "a", "b");
+    assertEquals("AsSpecified", copied(source, trusting, false).waits());
+    var next = new Step.ApplyCertificates(true);
+    assertEquals(next, copied(source, trusting, true).step());
+    assertEquals(next, copied(source, provided("first", "a", "b"), false).step());
+  }
+
+  @Test
+  void aCaThatIsRemovedFromAProvidedCertificateIsRemovedEverywhere() {
+    var given = copied(provided("first", "b"), provided("first", "a", "b"), true);
+    assertEquals(new Step.ApplyCertificates(true), given.step());
   }
 
   @Test

@@ -182,17 +182,18 @@ final class ModelOperator {
         "",
         kube.authority == 0
             ? Optional.empty()
-            : Optional.of(certificates(Set.of(kube.authority), kube.names)),
+            : Optional.of(certificates(Set.of(kube.authority), kube.authority, kube.names)),
         issued == null
             ? Optional.empty()
-            : Optional.of(certificates(issued.trusted(), issued.names())),
+            : Optional.of(certificates(issued.trusted(), issued.issuer(), issued.names())),
         false);
   }
 
   /** Certificates that do not expire while the model runs. */
-  private static Tls.Certificates certificates(Set<Integer> authorities, int names) {
+  private static Tls.Certificates certificates(Set<Integer> authorities, int issuer, int names) {
     return new Tls.Certificates(
         authorities.stream().map(a -> "CA " + a).collect(Collectors.toSet()),
+        Set.of("CA " + issuer),
         "names " + names,
         Instant.EPOCH,
         Instant.parse("9999-01-01T00:00:00Z"));

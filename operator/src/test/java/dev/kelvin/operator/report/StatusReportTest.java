@@ -49,7 +49,8 @@ class StatusReportTest {
           true,
           "",
           Optional.empty(),
-          Optional.of(new Tls.Certificates(Set.of("a"), "", NOON, NOON.plusSeconds(60))),
+          Optional.of(
+              new Tls.Certificates(Set.of("a"), Set.of("a"), "", NOON, NOON.plusSeconds(60))),
           true);
 
   private static KvClusterStatus report(boolean available, KvClusterStatus before, Instant now) {
