@@ -29,8 +29,7 @@ final class EntryJson {
   private static long maxBytes(ByteString bytes) {
     long base64 = (bytes.size() + 2L) / 3 * 4;
     long text = 0;
-    for (var each = bytes.iterator(); each.hasNext(); ) {
-      byte next = each.nextByte();
+    for (byte next : bytes.toByteArray()) {
       text += next >= 0 && next < ' ' ? 6 : next == '"' || next == '\\' ? 2 : 1;
     }
     return base64 + text;

@@ -75,8 +75,7 @@ final class GatewayJson {
   /** Estimates the memory that a request takes when it is read, in bytes. */
   static long memory(ByteString body) {
     long elements = 0;
-    for (var bytes = body.iterator(); bytes.hasNext(); ) {
-      byte next = bytes.nextByte();
+    for (byte next : body.toByteArray()) {
       elements += next == '{' || next == ',' ? 1 : 0;
     }
     return body.size() + ELEMENT_BYTES * elements;
