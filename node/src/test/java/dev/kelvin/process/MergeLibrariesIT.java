@@ -47,6 +47,7 @@ class MergeLibrariesIT {
     jar("lib/a.jar", Map.of("a/pom.properties", "", "LICENSE", "of a", SERVICE, "A"));
     jar("lib/b.jar", Map.of("b/pom.properties", "", "LICENSE", "of b", SERVICE, "B"));
     jar("lib/unnamed.jar", Map.of("U.class", "unnamed"));
+    jar("lib/signed.jar", Map.of("s/pom.properties", "", "META-INF/MAKER.SF", ""));
     jar(
         "lib/versions.jar",
         Map.of(
@@ -58,7 +59,8 @@ class MergeLibrariesIT {
             "old",
             "META-INF/versions/21/V.class",
             "new"));
-    var classPath = "Class-Path: lib/a.jar lib/b.jar lib/unnamed.jar lib/versions.jar\n";
+    var classPath =
+        "Class-Path: lib/a.jar lib/b.jar lib/unnamed.jar lib/signed.jar lib/versions.jar\n";
     var program = jar("program.jar", Map.of(MANIFEST, "Manifest-Version: 1.0\n" + classPath));
 
     var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
@@ -70,7 +72,7 @@ class MergeLibrariesIT {
     assertEquals(0, merge.waitFor(), said);
 
     assertEquals(
-        Set.of("libraries.jar", "unnamed.jar", "versions.jar"),
+        Set.of("libraries.jar", "unnamed.jar", "signed.jar", "versions.jar"),
         Set.of(dir.resolve("lib").toFile().list()));
     try (var loader = new URLClassLoader(new URL[] {program.toUri().toURL()}, null)) {
       assertEquals("A\nB", text(loader, SERVICE));
