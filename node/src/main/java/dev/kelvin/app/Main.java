@@ -9,6 +9,7 @@ import java.security.Security;
 import java.util.Locale;
 import java.util.logging.Formatter;
 import org.jboss.logging.Logger;
+import org.jboss.logmanager.Level;
 import org.jboss.logmanager.LogContext;
 import org.jboss.logmanager.formatters.ColorPatternFormatter;
 import org.jboss.logmanager.formatters.PatternFormatter;
@@ -80,6 +81,8 @@ public final class Main {
         options.logToStderr() ? ConsoleHandler.Target.SYSTEM_ERR : ConsoleHandler.Target.SYSTEM_OUT;
     var output = new ConsoleHandler(target, formatter);
     var loggers = LogContext.getLogContext();
+    // Until Quarkus has started, libraries would record every detail, even the bytes of messages.
+    loggers.getLogger("").setLevel(Level.INFO);
     var level = loggers.getLevelForName(options.logLevel().toUpperCase(Locale.ROOT));
     for (var category : LogLevel.CATEGORIES) {
       var logger = loggers.getLogger(category);
