@@ -4,6 +4,8 @@ import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.Status;
 import io.grpc.TlsChannelCredentials;
+import java.net.SocketException;
+import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 
@@ -31,6 +33,13 @@ public final class ChannelSecurity {
       if (cause instanceof SSLException) {
         return "no connection with TLS: " + TlsFailure.reason(cause);
       }
+    }
+    // grpc-java would only say "io exception", or list its handlers.
+    if (failure.getCause() instanceof SocketException cause) {
+      return "no connection: " + cause.getMessage();
+    }
+    if (failure.getCause() instanceof ClosedChannelException) {
+      return "no connection: it was closed";
     }
     var said = failure.getDescription();
     return said == null ? failure.getCode().toString() : said;

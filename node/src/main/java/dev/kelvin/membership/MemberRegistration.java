@@ -174,7 +174,8 @@ public final class MemberRegistration implements AutoCloseable {
 
           @Override
           public void refused(ApiError refusal) {
-            if (!refusal.equals(lastRefusal)) {
+            // A voter asks again until it has applied its promotion.
+            if (!refusal.equals(lastRefusal) && !refusal.equals(ApiError.MEMBER_NOT_LEARNER)) {
               LOG.infof("not a voter yet: %s", refusal.text());
             }
             lastRefusal = refusal;

@@ -33,6 +33,7 @@ final class PeerLink {
   private static final int MAX_FRAME_BYTES = 1 << 20;
   private static final String LEFT =
       "it stops, or does not count this node among the members any more";
+  private static final String ENDED = "it has ended the stream, for example because it stops";
   private static final long FIRST_BACKOFF_MILLIS = 10;
   private static final long MAX_BACKOFF_MILLIS = 1000;
 
@@ -277,7 +278,8 @@ final class PeerLink {
     if (used && receiver != null) {
       receiver.unreachable(hello.getTo());
     }
-    broken.accept(status);
+    broken.accept(
+        status.getCode() == Status.Code.CANCELLED ? status.withDescription(ENDED) : status);
     long wait = backoffMillis / 2 + ThreadLocalRandom.current().nextLong(backoffMillis / 2 + 1);
     backoffMillis = Math.min(backoffMillis * 2, MAX_BACKOFF_MILLIS);
     loop.schedule(

@@ -8,6 +8,7 @@ import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.raft.SnapshotMeta;
 import dev.kelvin.replica.ReplicaEvents;
 import dev.kelvin.store.ClusterState;
+import dev.kelvin.store.Member;
 import dev.kelvin.store.StoreException;
 import dev.kelvin.store.UnknownFormatException;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
+import org.jboss.logging.Logger.Level;
 
 /**
  * Logs the events of a node: changes of leader and members, snapshots, trouble with the disk, fatal
@@ -55,9 +57,11 @@ final class NodeLog {
     return name.map(n -> n + " (" + id + ")").orElse(id);
   }
 
+  /** Warns only of voters. A learner is added before it takes streams, and no quorum needs it. */
   synchronized void noStream(long member, String why) {
     if (!why.equals(lastWords.put(member, why))) {
-      LOG.warnf("no stream to %s: %s", name(member), why);
+      boolean learner = cluster.get().member(member).filter(Member::learner).isPresent();
+      LOG.logf(learner ? Level.INFO : Level.WARN, "no stream to %s: %s", name(member), why);
     }
   }
 

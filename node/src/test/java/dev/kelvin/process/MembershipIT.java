@@ -70,6 +70,10 @@ class MembershipIT {
       assertEquals("join", Kv.read(fourth, "before"));
       fourth.awaitOutput("caught up");
       cluster.awaitEqualHashes();
+      for (var node : cluster.nodes) {
+        var log = node.output();
+        assertTrue(log.lines().noneMatch(line -> line.matches(".*WARN.*no stream to n4.*")), log);
+      }
     }
   }
 

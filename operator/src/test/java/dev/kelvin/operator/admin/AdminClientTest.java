@@ -216,6 +216,13 @@ class AdminClientTest {
   }
 
   @Test
+  void aConnectionThatFailsIsExplained() throws IOException {
+    var closed = new AdminAddress("127.0.0.1", closedPort());
+    var failure = assertThrows(AdminException.class, () -> client.remove(closed, 7, 12));
+    assertTrue(failure.getMessage().contains("Connection refused"), failure::toString);
+  }
+
+  @Test
   void aNodeThatNeverAnswersIsGivenUpOn() throws IOException {
     var silent =
         serve(
