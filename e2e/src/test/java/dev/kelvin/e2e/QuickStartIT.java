@@ -77,6 +77,12 @@ class QuickStartIT {
         "three members, healthy and ready, %.1f s after kubectl apply%n", seconds(applied));
     System.out.println(SCENARIO.kubectl("get kv"));
     System.out.println("while the others join, and after: " + checker.finish());
+    var log =
+        shell.run(
+            "kubectl logs --namespace %s deployment/%s"
+                .formatted(Kubernetes.OPERATOR_NAMESPACE, Kubernetes.RELEASE));
+    assertTrue(
+        log.lines().allMatch(line -> line.contains("[operator]")), "a library complains: " + log);
   }
 
   private static String values(String command) {

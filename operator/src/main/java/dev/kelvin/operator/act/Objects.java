@@ -25,6 +25,7 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import java.net.HttpURLConnection;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -46,12 +47,25 @@ public final class Objects {
           .withFieldManager(MARKER)
           .build();
 
+  private static final int INVALID = 422;
+
   private final KubernetesClient client;
   private final Children children;
 
   public Objects(KubernetesClient client, Children children) {
     this.client = client;
     this.children = children;
+  }
+
+  /**
+   * Whether a request failed only because another client has changed, deleted or replaced the
+   * object. A patch with the UID of a predecessor is refused as invalid.
+   */
+  public static boolean hasChanged(Exception failure) {
+    return failure instanceof KubernetesClientException e
+        && (e.getCode() == HttpURLConnection.HTTP_CONFLICT
+            || e.getCode() == HttpURLConnection.HTTP_NOT_FOUND
+            || e.getCode() == INVALID && Words.of(e).contains("metadata.uid"));
   }
 
   /** Applies the StatefulSet. */
@@ -69,12 +83,18 @@ public final class Objects {
     client.resource(set).fieldManager(BUILDER).forceConflicts().serverSideApply();
   }
 
-  /** Writes a Secret, unless it was created or changed since the others were read. */
+  /**
+   * Writes a Secret, unless it was created or changed since the others were read. A Secret without
+   * an owner gets none: on OpenShift, that would need the right to delete Secrets.
+   */
   void write(Observation seen, Secret secret) {
     var read = seen.secrets().find(secret.getMetadata().getName()).map(Secret::getMetadata);
     if (read.isEmpty()) {
       client.resource(secret).create();
       return;
+    }
+    if (read.get().getOwnerReferences().isEmpty()) {
+      secret.getMetadata().setOwnerReferences(List.of());
     }
     secret.getMetadata().setUid(read.get().getUid());
     secret.getMetadata().setResourceVersion(read.get().getResourceVersion());

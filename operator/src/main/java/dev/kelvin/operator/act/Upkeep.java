@@ -21,7 +21,6 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
-import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -337,16 +336,10 @@ public final class Upkeep {
         memory.later.put(name, Instant.MAX);
       }
     } catch (KubernetesClientException e) {
-      if (!hasChanged(e)) {
+      if (!Objects.hasChanged(e)) {
         refuse(memory, name, "", clock, Refusal.Reason.REFUSED, name + ": " + Words.of(e));
       }
     }
-  }
-
-  /** Whether a write failed only because the object has changed or is gone. */
-  private static boolean hasChanged(KubernetesClientException e) {
-    return e.getCode() == HttpURLConnection.HTTP_CONFLICT
-        || e.getCode() == HttpURLConnection.HTTP_NOT_FOUND;
   }
 
   private void own(
@@ -402,7 +395,7 @@ public final class Upkeep {
     try {
       client.resource(child).patch(kind, Serialization.asJson(Map.of("metadata", metadata)));
     } catch (KubernetesClientException e) {
-      if (!hasChanged(e)) {
+      if (!Objects.hasChanged(e)) {
         memory.later.put(name, clock.instant().plus(LONGEST_PAUSE));
         refuse(memory, name, "", clock, Refusal.Reason.REFUSED, name + ": " + Words.of(e));
       }

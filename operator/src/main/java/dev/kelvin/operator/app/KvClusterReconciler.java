@@ -106,8 +106,7 @@ public class KvClusterReconciler implements Reconciler<KvCluster> {
   }
 
   @Override
-  public UpdateControl<KvCluster> reconcile(KvCluster cached, Context<KvCluster> context)
-      throws InterruptedException {
+  public UpdateControl<KvCluster> reconcile(KvCluster cached, Context<KvCluster> context) {
     check.moved();
     try {
       return round(cached, context);
@@ -116,8 +115,7 @@ public class KvClusterReconciler implements Reconciler<KvCluster> {
     }
   }
 
-  private UpdateControl<KvCluster> round(KvCluster cached, Context<KvCluster> context)
-      throws InterruptedException {
+  private UpdateControl<KvCluster> round(KvCluster cached, Context<KvCluster> context) {
     var id = ResourceID.fromResource(cached);
     // The SDK does not report deleted clusters, so the next round of another cluster removes what
     // is stored for them.

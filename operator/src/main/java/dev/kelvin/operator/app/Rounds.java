@@ -2,6 +2,7 @@ package dev.kelvin.operator.app;
 
 import dev.kelvin.operator.act.Actor;
 import dev.kelvin.operator.act.Actor.Outcome;
+import dev.kelvin.operator.act.Objects;
 import dev.kelvin.operator.act.Upkeep;
 import dev.kelvin.operator.admin.AdminException;
 import dev.kelvin.operator.children.Children;
@@ -23,7 +24,6 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
-import java.net.HttpURLConnection;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -132,19 +132,25 @@ final class Rounds {
    * Runs one round. If it fails, the failure is logged and the next round tries again.
    *
    * @param watched child objects of the cluster, as the watches show them
-   * @return time until the next round; empty if the cluster does not exist any more
+   * @return time until the next round; empty if the cluster does not exist any more, or if the
+   *     operator stops
    */
   Optional<Duration> run(
-      String namespace, String name, Collection<? extends HasMetadata> watched, Course course)
-      throws InterruptedException {
+      String namespace, String name, Collection<? extends HasMetadata> watched, Course course) {
     var where = namespace + "/" + name;
     course.ready = false;
     var timer = Timer.start(metrics);
     try {
       var next = round(namespace, name, where, watched, course);
       return next.map(n -> course.failures == 0 ? n : max(n, pause(course.failures)));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Optional.empty();
     } catch (KubernetesClientException | IllegalArgumentException e) {
-      if (passing(e)) {
+      if (Thread.currentThread().isInterrupted()) {
+        return Optional.empty();
+      }
+      if (Objects.hasChanged(e)) {
         LOG.debugf("%s: was decided on what is no more: %s", where, Words.of(e));
         return Optional.of(IN_FLIGHT);
       }
@@ -169,16 +175,6 @@ final class Rounds {
 
   private static Duration max(Duration a, Duration b) {
     return a.compareTo(b) > 0 ? a : b;
-  }
-
-  /**
-   * Whether another client has changed or deleted the object that the step was about. This is not
-   * an error.
-   */
-  private static boolean passing(Exception e) {
-    return e instanceof KubernetesClientException k
-        && (k.getCode() == HttpURLConnection.HTTP_CONFLICT
-            || k.getCode() == HttpURLConnection.HTTP_NOT_FOUND);
   }
 
   static Duration pause(int failures) {
@@ -245,7 +241,7 @@ final class Rounds {
         next = REFUSED;
       }
     } catch (RuntimeException e) {
-      if (passing(e)) {
+      if (Objects.hasChanged(e) || Thread.currentThread().isInterrupted()) {
         throw e;
       }
       var message = told(facts, step) + ": " + Words.of(e);

@@ -209,6 +209,17 @@ class ObjectsTest {
     objects.write(seen(secrets, ""), Issuance.authority(seen, Instant.EPOCH));
     assertEquals("PATCH " + path + "/demo-ca-tls", only().toString());
     assertEquals("7", only().body().at("/metadata/resourceVersion").asText());
+    assertEquals("u-1", only().body().at("/metadata/ownerReferences/0/uid").asText());
+  }
+
+  /** As after a restore from a backup. OpenShift would refuse the write, and so every renewal. */
+  @Test
+  void aSecretWithoutAnOwnerGetsNone() {
+    var read = Issuance.authority(seen(""), Instant.EPOCH);
+    read.getMetadata().setOwnerReferences(List.of());
+    var seen = seen(new Secrets(read, null, null, null, false, Optional.empty()), "");
+    objects.write(seen, Issuance.authority(seen, Instant.EPOCH));
+    assertFalse(only().body().get("metadata").has("ownerReferences"));
   }
 
   @Test

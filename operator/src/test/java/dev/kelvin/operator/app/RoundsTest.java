@@ -107,7 +107,7 @@ class RoundsTest {
   }
 
   @Test
-  void aNewClusterGetsItsChildrenThenItsStatusAndAnEvent() throws InterruptedException {
+  void aNewClusterGetsItsChildrenThenItsStatusAndAnEvent() {
     cluster("}");
     var next = rounds.run("shop", "demo", List.of(), course);
     assertTrue(next.orElseThrow().compareTo(Duration.ofSeconds(1)) < 0);
@@ -124,7 +124,17 @@ class RoundsTest {
   }
 
   @Test
-  void aClusterThatIsCreatedAgainDoesNotGetTheImageOfItsPredecessor() throws InterruptedException {
+  void aRoundThatIsCutShortByTheOperatorsStopIsNoFailure() {
+    cluster("}");
+    Thread.currentThread().interrupt();
+    var next = rounds.run("shop", "demo", List.of(), course);
+    assertTrue(Thread.interrupted());
+    assertEquals(Optional.empty(), next);
+    assertEquals(0, metrics.counter("kelvin.operator.errors").count());
+  }
+
+  @Test
+  void aClusterThatIsCreatedAgainDoesNotGetTheImageOfItsPredecessor() {
     statefulSet("u-0", 3, "other:1", "{}");
     cluster("}");
     rounds.run("shop", "demo", List.of(), course);
@@ -137,8 +147,8 @@ class RoundsTest {
 
   @ParameterizedTest
   @CsvSource({"1, true, kelvin:1.0.0", "3, true, kelvin:1.2.3", "1, false, kelvin:1.2.3"})
-  void anEphemeralClusterIsUpgradedOnlyIfItsDataSurvive(int replicas, boolean founded, String image)
-      throws InterruptedException {
+  void anEphemeralClusterIsUpgradedOnlyIfItsDataSurvive(
+      int replicas, boolean founded, String image) {
     statefulSet("u-1", 1, "kelvin:1.0.0", "{}");
     var status = founded ? "status: {founding: {clusterId: '07', incarnation: '08'}}" : "";
     cluster(
@@ -151,7 +161,7 @@ class RoundsTest {
 
   /** Only the status that the first release left says that the pods are as specified. */
   @Test
-  void podsOfTheFirstReleaseKeepTheirTemplateAfterAWriteThatFailed() throws InterruptedException {
+  void podsOfTheFirstReleaseKeepTheirTemplateAfterAWriteThatFailed() {
     statefulSet("u-1", 3, "kelvin:1.2.3", "{kelvin.dev/children: abc}");
     api.refuse("PATCH " + SET, 500);
     var status =
@@ -173,7 +183,7 @@ class RoundsTest {
   }
 
   @Test
-  void theCaOfADeletedClusterIsNobodysMistake() throws InterruptedException {
+  void theCaOfADeletedClusterIsNobodysMistake() {
     cluster("}\nspec: {tls: {}}");
     var secrets = "/api/v1/namespaces/shop/secrets";
     api.put(
@@ -193,7 +203,7 @@ class RoundsTest {
   }
 
   @Test
-  void aClusterThatNeedsCertManagerSaysSo() throws InterruptedException {
+  void aClusterThatNeedsCertManagerSaysSo() {
     cluster("}\nspec: {tls: {issuerRef: {name: ours}}}");
     rounds.run("shop", "demo", List.of(), course);
     var stalled = condition("Stalled");
@@ -202,7 +212,7 @@ class RoundsTest {
   }
 
   @Test
-  void aStepThatIsRepeatedIsOneEvent() throws InterruptedException {
+  void aStepThatIsRepeatedIsOneEvent() {
     cluster("}");
     rounds.run("shop", "demo", List.of(), course);
     rounds.run("shop", "demo", List.of(), course);
@@ -210,7 +220,17 @@ class RoundsTest {
   }
 
   @Test
-  void aConflictingStatusUpdateIsRetriedSoon() throws InterruptedException {
+  void aStepForAnObjectThatWasReplacedMeanwhileIsNoFailure() {
+    cluster("}");
+    api.refuse("PATCH " + SET, 422, "is invalid: metadata.uid: Invalid value: field is immutable");
+    rounds.run("shop", "demo", List.of(), course);
+    assertEquals(1, writes("PATCH " + SET).size());
+    assertEquals(List.of(), writes("POST " + EVENTS));
+    assertEquals(0, metrics.counter("kelvin.operator.errors").count());
+  }
+
+  @Test
+  void aConflictingStatusUpdateIsRetriedSoon() {
     cluster("}");
     api.refuse("PUT " + CLUSTER + "/status", 409);
     assertEquals(
@@ -229,7 +249,7 @@ class RoundsTest {
   }
 
   @Test
-  void anErrorOfTheApiServerIsQuotedAndBlocksNothingElse() throws InterruptedException {
+  void anErrorOfTheApiServerIsQuotedAndBlocksNothingElse() {
     cluster("}");
     var patch = "PATCH " + SET;
     api.refuse(patch, 422);
@@ -257,7 +277,7 @@ class RoundsTest {
   }
 
   @Test
-  void aMarkThatIsRefusedIsReportedInTheStatus() throws InterruptedException {
+  void aMarkThatIsRefusedIsReportedInTheStatus() {
     cluster("}\nstatus: {founding: {clusterId: \"07\", incarnation: \"08\"}}");
     var claims = "/api/v1/namespaces/shop/persistentvolumeclaims";
     api.put(
@@ -278,7 +298,7 @@ class RoundsTest {
   }
 
   @Test
-  void anApiServerThatRefusesToRecordIsAskedMoreAndMoreSeldom() throws InterruptedException {
+  void anApiServerThatRefusesToRecordIsAskedMoreAndMoreSeldom() {
     cluster("}");
     api.refuse("PUT " + CLUSTER + "/status", 500);
     assertEquals(Optional.of(Duration.ofSeconds(1)), rounds.run("shop", "demo", List.of(), course));
@@ -287,7 +307,7 @@ class RoundsTest {
   }
 
   @Test
-  void aSpecThatCannotBeReadConcernsOnlyItselfAndItsStatusSaysSo() throws InterruptedException {
+  void aSpecThatCannotBeReadConcernsOnlyItselfAndItsStatusSaysSo() {
     cluster(
         "}\nspec: {resources: {limits: {memory: \"\"}}}\nstatus: {founding: {clusterId: \"07\", incarnation: \"08\"}}");
     rounds.run("shop", "demo", List.of(), course);
@@ -306,7 +326,7 @@ class RoundsTest {
   }
 
   @Test
-  void aClusterWhoseSpecCannotBeReadIsNotMeasuredAsUnavailable() throws InterruptedException {
+  void aClusterWhoseSpecCannotBeReadIsNotMeasuredAsUnavailable() {
     cluster("}\nspec: {resources: {limits: {memory: \"\"}}}");
     rounds.run("shop", "demo", List.of(), course);
     assertEquals(1, measured("Degraded"));
@@ -318,7 +338,7 @@ class RoundsTest {
   }
 
   @Test
-  void noOtherClusterWaitsForARollingUpdateThatIsPausedOrStuck() throws InterruptedException {
+  void noOtherClusterWaitsForARollingUpdateThatIsPausedOrStuck() {
     api.put(
         SET,
         """
@@ -363,8 +383,7 @@ class RoundsTest {
   }
 
   @Test
-  void aRecordThatCannotBeReadKeepsEverythingFromBeingDecidedAndTheStatusSaysSo()
-      throws InterruptedException {
+  void aRecordThatCannotBeReadKeepsEverythingFromBeingDecidedAndTheStatusSaysSo() {
     cluster("}\nstatus: {founding: {clusterId: what, incarnation: is this}}");
     rounds.run("shop", "demo", List.of(), course);
     assertEquals(List.of(), writes("PATCH /apis/apps"));
@@ -378,7 +397,7 @@ class RoundsTest {
 
   /** The SDK would never run another round of this cluster. */
   @Test
-  void anErrorIsLoggedAndTheClusterIsLookedAfterAgain() throws InterruptedException {
+  void anErrorIsLoggedAndTheClusterIsLookedAfterAgain() {
     cluster("}");
     var broken =
         new AbstractList<HasMetadata>() {
@@ -398,7 +417,7 @@ class RoundsTest {
   }
 
   @Test
-  void aClusterThatIsGoneOrGoingIsLeftAlone() throws InterruptedException {
+  void aClusterThatIsGoneOrGoingIsLeftAlone() {
     assertEquals(Optional.empty(), rounds.run("shop", "demo", List.of(), course));
     cluster(", deletionTimestamp: \"2026-01-01T11:00:00Z\"}");
     assertEquals(Optional.empty(), rounds.run("shop", "demo", List.of(), course));
