@@ -1,5 +1,6 @@
 package dev.kelvin.operator.app;
 
+import dev.kelvin.error.ApiError;
 import dev.kelvin.operator.act.Actor;
 import dev.kelvin.operator.act.Actor.Outcome;
 import dev.kelvin.operator.act.Objects;
@@ -67,8 +68,8 @@ final class Rounds {
   private static final int TOO_MANY_REQUESTS = 429;
 
   /**
-   * How often a step may get this answer before it counts as refused. The attempts are a second
-   * apart.
+   * How often a step may get this answer, or hear that a learner still catches up, before it counts
+   * as refused. The attempts are a second apart.
    */
   private static final int PATIENCE = 20;
 
@@ -236,6 +237,9 @@ final class Rounds {
       if (step.canWait()) {
         course.refusals.add(step, message, now);
         log(course, where, message, Logger.Level.WARN);
+      } else if (e.is(ApiError.LEARNER_NOT_READY) && course.repeats < PATIENCE) {
+        log(course, where, message, Logger.Level.INFO);
+        next = REFUSED;
       } else {
         refused(course, where, seen.cluster(), message, now);
         next = REFUSED;
