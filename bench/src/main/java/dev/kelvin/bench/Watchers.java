@@ -126,7 +126,8 @@ final class Watchers implements AutoCloseable {
     long begin = System.nanoTime();
     long missing = put(measure);
     double cores = (Proc.cpuNanos(serverPids) - cpu) / (double) (System.nanoTime() - begin);
-    return new Result(delivery, missing, cores);
+    // A copy, because the warm-up of the next round records into the same histogram.
+    return new Result(delivery.copy(), missing, cores);
   }
 
   /** Puts keys for the given time. Returns the number of events that did not arrive. */
