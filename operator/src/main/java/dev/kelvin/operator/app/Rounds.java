@@ -133,8 +133,7 @@ final class Rounds {
    * Runs one round. If it fails, the failure is logged and the next round tries again.
    *
    * @param watched child objects of the cluster, as the watches show them
-   * @return time until the next round; empty if the cluster does not exist any more, or if the
-   *     operator stops
+   * @return time until the next round; empty if the cluster does not exist any more
    */
   Optional<Duration> run(
       String namespace, String name, Collection<? extends HasMetadata> watched, Course course) {
@@ -145,11 +144,12 @@ final class Rounds {
       var next = round(namespace, name, where, watched, course);
       return next.map(n -> course.failures == 0 ? n : max(n, pause(course.failures)));
     } catch (InterruptedException e) {
+      // The operator stops. The client of Kubernetes reports this with an exception of its own.
       Thread.currentThread().interrupt();
-      return Optional.empty();
+      return Optional.of(IDLE);
     } catch (KubernetesClientException | IllegalArgumentException e) {
       if (Thread.currentThread().isInterrupted()) {
-        return Optional.empty();
+        return Optional.of(IDLE);
       }
       if (Objects.hasChanged(e)) {
         LOG.debugf("%s: was decided on what is no more: %s", where, Words.of(e));

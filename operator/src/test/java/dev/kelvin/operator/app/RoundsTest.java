@@ -127,9 +127,9 @@ class RoundsTest {
   void aRoundThatIsCutShortByTheOperatorsStopIsNoFailure() {
     cluster("}");
     Thread.currentThread().interrupt();
-    var next = rounds.run("shop", "demo", List.of(), course);
+    rounds.run("shop", "demo", List.of(), course);
     assertTrue(Thread.interrupted());
-    assertEquals(Optional.empty(), next);
+    assertEquals(List.of(), writes("PUT " + CLUSTER + "/status"));
     assertEquals(0, metrics.counter("kelvin.operator.errors").count());
   }
 
