@@ -68,8 +68,8 @@ final class Rounds {
   private static final int TOO_MANY_REQUESTS = 429;
 
   /**
-   * How often a step may get this answer, or hear that a learner still catches up, before it counts
-   * as refused. The attempts are a second apart.
+   * How often a step may come too early before it counts as refused. The attempts are a second
+   * apart.
    */
   private static final int PATIENCE = 20;
 
@@ -237,7 +237,7 @@ final class Rounds {
       if (step.canWait()) {
         course.refusals.add(step, message, now);
         log(course, where, message, Logger.Level.WARN);
-      } else if (e.is(ApiError.LEARNER_NOT_READY) && course.repeats < PATIENCE) {
+      } else if (isEarly(course, e)) {
         log(course, where, message, Logger.Level.INFO);
         next = REFUSED;
       } else {
@@ -249,10 +249,8 @@ final class Rounds {
         throw e;
       }
       var message = told(facts, step) + ": " + Words.of(e);
-      if (e instanceof KubernetesClientException k
-          && k.getCode() == TOO_MANY_REQUESTS
-          && course.repeats < PATIENCE) {
-        refused(course, where, seen.cluster(), message, now);
+      if (isEarly(course, e)) {
+        log(course, where, message, Logger.Level.INFO);
         next = REFUSED;
       } else if (step.canWait() && Refusals.isOne(e)) {
         course.refusals.add(step, message, now);
@@ -281,6 +279,16 @@ final class Rounds {
       news.ifPresent(s -> tell(course, seen.cluster(), s, s.reason() + s.message(), now));
     }
     return Optional.of(next);
+  }
+
+  /** Whether a step was refused for a reason that usually passes within seconds. */
+  private static boolean isEarly(Course course, Exception refusal) {
+    return course.repeats < PATIENCE
+        && switch (refusal) {
+          case AdminException e -> e.is(ApiError.LEARNER_NOT_READY);
+          case KubernetesClientException e -> e.getCode() == TOO_MANY_REQUESTS;
+          default -> false;
+        };
   }
 
   private void tend(

@@ -276,6 +276,22 @@ class RoundsTest {
     assertEquals(5, writes(patch).size(), "another spec is tried at once");
   }
 
+  /** In a rolling update, the disruption budget allows the next eviction a moment late. */
+  @Test
+  void aStepThatComesTooEarlyIsReportedOnlyIfThisLasts() {
+    cluster("}");
+    api.refuse("PATCH " + SET, 429);
+    for (int i = 0; i < 20; i++) {
+      assertEquals(
+          Optional.of(Duration.ofSeconds(1)), rounds.run("shop", "demo", List.of(), course));
+    }
+    assertEquals(List.of(), writes("POST " + EVENTS));
+    rounds.run("shop", "demo", List.of(), course);
+    rounds.run("shop", "demo", List.of(), course);
+    assertEquals("Refused", condition("Degraded").at("/reason").asText());
+    assertEquals("Warning", writes("POST " + EVENTS).getFirst().body().at("/type").asText());
+  }
+
   @Test
   void aMarkThatIsRefusedIsReportedInTheStatus() {
     cluster("}\nstatus: {founding: {clusterId: \"07\", incarnation: \"08\"}}");
