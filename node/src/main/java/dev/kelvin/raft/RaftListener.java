@@ -10,6 +10,9 @@ public interface RaftListener {
   /** This member has a new role, or the same role in a new term or with another leader. */
   default void roleChanged(Role role, long term, String reason) {}
 
+  /** This member enters a term whose election the leader has asked for. */
+  default void transferStarted(long term) {}
+
   /** This member refuses a vote or a pre-vote. */
   default void voteRefused(Message.VoteRequest request, String reason) {}
 

@@ -133,6 +133,9 @@ final class Roles {
           listener.voteRefused(request, "a leader was heard within the election timeout");
           return false;
         }
+        if (request.transfer()) {
+          listener.transferStarted(request.term());
+        }
         if (!request.preVote()) {
           becomeFollower(request.term(), 0, "a candidate stands in a later term");
         }
@@ -254,6 +257,7 @@ final class Roles {
       return;
     }
     if (transfer) {
+      listener.transferStarted(durable.term() + 1);
       becomeCandidate(true, "the leader hands over to it");
     } else {
       becomePreCandidate();

@@ -37,6 +37,9 @@ final class NodeLog {
 
   private long leader;
 
+  /** The term of a planned election that has no result yet; 0 if there is none. */
+  private long transferTerm;
+
   /**
    * @param changed also called with the new members after each change
    */
@@ -66,6 +69,11 @@ final class NodeLog {
   }
 
   private synchronized void leader(long term, long now) {
+    if (now == 0 && term == transferTerm) {
+      LOG.infof("term %d: %s hands leadership over", term, name(leader));
+      return;
+    }
+    transferTerm = 0;
     if (now == 0) {
       LOG.warnf("term %d: no leader (was %s)", term, name(leader));
     } else if (now == memberId.getAsLong()) {
@@ -78,11 +86,31 @@ final class NodeLog {
     lastWords.clear();
   }
 
+  private synchronized void transferStarted(long term) {
+    transferTerm = leader == 0 ? 0 : term;
+  }
+
+  /** A node that campaigns on its own has waited in vain for the result of a planned election. */
+  private synchronized void campaigns(long term) {
+    if (transferTerm != 0) {
+      transferTerm = 0;
+      leader(term, 0);
+    }
+  }
+
   ReplicaEvents events(Consumer<Throwable> fatal) {
     return new ReplicaEvents() {
       @Override
       public void roleChanged(RaftStatus.Role role, long term, String reason) {
         LOG.debugf("term %d: this node is %s: %s", term, role, reason);
+        if (role == RaftStatus.Role.PRE_CANDIDATE) {
+          campaigns(term);
+        }
+      }
+
+      @Override
+      public void transferStarted(long term) {
+        NodeLog.this.transferStarted(term);
       }
 
       @Override

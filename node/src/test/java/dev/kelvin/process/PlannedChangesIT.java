@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -81,6 +82,8 @@ class PlannedChangesIT {
       // The benchmark measures them on a quiet machine. Here, none may be as long as an election.
       stalls.sort(null);
       assertTrue(stalls.get(stalls.size() / 2) < 1000, "stalls of " + stalls + " ms");
+      var logs = cluster.nodes.stream().map(NodeProcess::output).collect(Collectors.joining());
+      assertTrue(logs.contains("hands leadership over"), logs);
     }
   }
 
