@@ -5,6 +5,7 @@ import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.checker.process.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,7 +84,7 @@ final class KelvinCluster extends LocalCluster {
   String version() {
     try {
       var asked = ServerProcess.command(List.of(launcher.toString(), "--version"));
-      try (var answer = asked.redirectErrorStream(true).start().inputReader()) {
+      try (var answer = asked.redirectError(Redirect.INHERIT).start().inputReader()) {
         return answer.readLine().replaceFirst("^kelvin ", "");
       }
     } catch (IOException e) {
