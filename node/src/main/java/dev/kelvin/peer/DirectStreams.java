@@ -1,16 +1,17 @@
 package dev.kelvin.peer;
 
 import dev.kelvin.transport.GrpcSetup;
+import io.grpc.Status;
 import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.util.Optional;
 
@@ -32,10 +33,13 @@ public final class DirectStreams extends Http2FrameListenerDecorator {
     return GrpcSetup.plaintext(DirectStreams::install);
   }
 
-  /** Returns a new connection of a client, with direct streams. */
+  /**
+   * Returns a new connection of a client, with direct streams. It is closed if the server does not
+   * begin to answer.
+   */
   static Channel ofClient() {
     var channel = new NioSocketChannel();
-    channel.pipeline().addFirst(new Installer());
+    channel.pipeline().addFirst(new FirstAnswer());
     return channel;
   }
 
@@ -73,18 +77,32 @@ public final class DirectStreams extends Http2FrameListenerDecorator {
   }
 
   /**
-   * Waits for the HTTP/2 handler of a client, which grpc-java adds after a TLS handshake. No DATA
-   * frame can arrive before that handler has sent a request.
+   * Waits for the first bytes for the HTTP/2 handler of a client, which grpc-java adds after a TLS
+   * handshake. No DATA frame can arrive before that handler has sent a request. grpc-java would
+   * wait for these bytes forever, because its keepalive begins only after them.
    */
-  private static final class Installer extends ChannelInboundHandlerAdapter {
+  private static final class FirstAnswer extends ReadTimeoutHandler {
+    private static final int SECONDS = 5;
+
+    FirstAnswer() {
+      super(SECONDS);
+    }
+
     @Override
-    public void channelRead(ChannelHandlerContext context, Object bytes) {
+    protected void readTimedOut(ChannelHandlerContext context) {
+      var reason = "it accepts a connection, but does not answer within " + SECONDS + " s";
+      context.fireExceptionCaught(Status.UNAVAILABLE.withDescription(reason).asException());
+      context.close();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
       var handler = context.pipeline().get(Http2ConnectionHandler.class);
       if (handler != null) {
         install(handler);
         context.pipeline().remove(this);
       }
-      context.fireChannelRead(bytes);
+      super.channelRead(context, bytes);
     }
   }
 }

@@ -27,6 +27,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -74,7 +75,7 @@ class GrpcTransportTest {
     final GrpcTransport transport;
     final Server server;
     final AtomicInteger losses = new AtomicInteger();
-    final AtomicInteger failures = new AtomicInteger();
+    final List<Status> failures = new CopyOnWriteArrayList<>();
     final AtomicInteger refusals = new AtomicInteger();
     volatile Status refusal;
 
@@ -92,7 +93,7 @@ class GrpcTransportTest {
               loops,
               1 << 20,
               delivery,
-              (_, _) -> failures.incrementAndGet(),
+              (_, why) -> failures.add(why),
               meters,
               new PeerChannels(PortTls.NONE));
       server =
@@ -202,8 +203,8 @@ class GrpcTransportTest {
       // What cannot be opened is tried on, and consensus is not disturbed by it.
       var unable = smallerReaches ? larger : smaller;
       int losses = unable.losses.get();
-      int failures = unable.failures.get();
-      while (unable.failures.get() < failures + 2) {
+      int failures = unable.failures.size();
+      while (unable.failures.size() < failures + 2) {
         talks(unable, smallerReaches ? smaller : larger);
       }
       assertEquals(losses, unable.losses.get());
@@ -226,6 +227,24 @@ class GrpcTransportTest {
 
     talks(first, second);
     talks(second, first);
+  }
+
+  /** A proxy may accept a connection and then do nothing with it. */
+  @Test
+  void aConnectionThatIsNeverAnsweredIsClosedAndOpenedAgain() throws Exception {
+    var node = node(1);
+    try (var mute = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+      mute.setSoTimeout(30_000);
+      node.transport.addresses(Map.of(2L, new PeerAddress("127.0.0.1", mute.getLocalPort())));
+      try (var first = mute.accept()) {
+        first.setSoTimeout(30_000);
+        first.getInputStream().readAllBytes();
+      }
+      mute.accept().close();
+    }
+    assertEquals(
+        "it accepts a connection, but does not answer within 5 s",
+        node.failures.getFirst().getDescription());
   }
 
   /** Opens one stream, from the first member to the second. */
