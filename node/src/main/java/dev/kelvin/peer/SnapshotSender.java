@@ -34,6 +34,12 @@ final class SnapshotSender {
   private static final int CHUNK_BYTES = 256 << 10;
 
   /**
+   * Bytes per second that a transfer has to reach, or half its rate if that is less. There is a
+   * limit because the leader keeps its log meanwhile.
+   */
+  private static final long SLOWEST = 1 << 20;
+
+  /**
    * The limits after which the sender gives up, and its rate.
    *
    * @param bytesPerSecond rate for the contents of the files
@@ -41,8 +47,8 @@ final class SnapshotSender {
    * @param backoffMillis pause before the second stream; doubled each time, up to {@code
    *     maxBackoffMillis}
    * @param patienceMillis how long to wait for an answer, or until the member takes the next chunk
-   * @param graceMillis time for the whole transfer, in addition to twice the time that it needs at
-   *     the given rate
+   * @param graceMillis time for the whole transfer, in addition to the time that it needs at the
+   *     lowest speed ({@link #SLOWEST})
    */
   record Limits(
       long bytesPerSecond,
@@ -104,7 +110,7 @@ final class SnapshotSender {
     manifest = SnapshotManifest.of(directory);
     long begin = System.nanoTime();
     pace = new RateLimiter(limits.bytesPerSecond, begin);
-    double seconds = 2.0 * manifest.bytes() / limits.bytesPerSecond;
+    double seconds = manifest.bytes() / Math.min(SLOWEST, limits.bytesPerSecond / 2.0);
     deadline =
         begin
             + TimeUnit.MILLISECONDS.toNanos(limits.graceMillis)
@@ -265,7 +271,7 @@ final class SnapshotSender {
   private void hold(int bytes) throws IOException, InterruptedException {
     long now = System.nanoTime();
     if (now > deadline) {
-      throw new RefusedException("it takes too long", null);
+      throw new RefusedException("the network or a disk is too slow", null);
     }
     TimeUnit.NANOSECONDS.sleep(pace.take(bytes, now));
   }

@@ -359,8 +359,16 @@ class SnapshotTransferTest {
   @Test
   void aTransferThatTakesTooLongIsGivenUp() throws Exception {
     serve();
-    var slow = new SnapshotSender.Limits(100_000_000, 4, 5, 50, 2_000, -20);
+    var slow = new SnapshotSender.Limits(100_000_000, 4, 5, 50, 2_000, -2_000);
     assertThrows(RefusedException.class, () -> sender(slow).send());
+  }
+
+  @Test
+  void aTransferNeedNotReachItsRate() throws Exception {
+    Files.write(source.resolve("000099.sst"), new byte[16 << 20]);
+    serve();
+    sender(new SnapshotSender.Limits(FAST, 4, 5, 50, 2_000, 0)).send();
+    assertArrivedOnce();
   }
 
   @Test
