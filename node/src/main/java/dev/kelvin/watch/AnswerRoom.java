@@ -27,7 +27,10 @@ final class AnswerRoom {
   /** Whether a stream found too little memory since some was released. */
   private volatile boolean wanted;
 
-  /** Whether such a stream would have found enough if the others held none. */
+  /**
+   * Whether such a stream could hold twice as much if the others held none. A stream that comes
+   * closer to that limit waits for its own client.
+   */
   private volatile boolean starved;
 
   /**
@@ -63,7 +66,7 @@ final class AnswerRoom {
       return true;
     }
     long own = ofStream.getAsLong();
-    if (own < (most - own) / SHARE) {
+    if (2 * own < (most - own) / SHARE) {
       starved = true;
     }
     wanted = true;
