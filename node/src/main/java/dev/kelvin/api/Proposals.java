@@ -70,6 +70,11 @@ final class Proposals {
           public void failed(Replica.Failure failure) {
             exchange.refuse(failure.error());
           }
+
+          @Override
+          public boolean abandoned() {
+            return exchange.gone();
+          }
         });
   }
 

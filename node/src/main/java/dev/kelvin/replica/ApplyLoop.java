@@ -170,7 +170,18 @@ final class ApplyLoop implements StateMachine.Listener {
 
   @Override
   public boolean waits(long commandIncarnation, long request) {
-    return commandIncarnation == incarnation && requests.contains(request);
+    var pending = commandIncarnation == incarnation ? requests.get(request) : null;
+    if (pending == null) {
+      return false;
+    }
+    if (!pending.completion.abandoned()) {
+      return true;
+    }
+    // The memory that was reserved for its response belongs to other requests now.
+    if (requests.take(request) != null) {
+      pending.fail(Replica.Failure.TIMEOUT, answers);
+    }
+    return false;
   }
 
   @Override

@@ -18,6 +18,14 @@ public interface Replica {
     void done(Outcome outcome);
 
     void failed(Failure failure);
+
+    /**
+     * Whether nobody wants the outcome any more. The command is then applied without one, and the
+     * proposal fails with {@link Failure#TIMEOUT}. Called on the applying thread.
+     */
+    default boolean abandoned() {
+      return false;
+    }
   }
 
   /** Is informed when a local read is linearizable. */

@@ -61,6 +61,9 @@ public final class FakeReplica implements Replica {
         () -> {
           if (failure != null) {
             completion.failed(failure);
+          } else if (completion.abandoned()) {
+            store.apply(kind, payload);
+            completion.failed(Failure.TIMEOUT);
           } else {
             completion.done(outcome != null ? outcome : store.apply(kind, payload));
           }

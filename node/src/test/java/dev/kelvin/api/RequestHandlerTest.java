@@ -95,6 +95,12 @@ class RequestHandlerTest {
   }
 
   @Test
+  void theReplicaLearnsThatAClientHasCanceledItsWrite() {
+    exchange.gone = true;
+    assertEquals(ApiError.TIMEOUT, put(1));
+  }
+
+  @Test
   void aRefusalOfTheStoreIsPassedOn() {
     node.replica.outcome = new Outcome.Failed(ApiError.LEASE_NOT_FOUND);
     assertEquals(ApiError.LEASE_NOT_FOUND, put(1));
