@@ -63,6 +63,7 @@ final class Database {
   private final SpaceReclaimer reclaim = new SpaceReclaimer();
   private final RocksDB db;
   private final KeyCounts counts;
+  private final KeyGaps gaps;
   private final VersionCache versions;
   private final ListHistory past;
   private final AtomicLong uses = new AtomicLong();
@@ -78,6 +79,7 @@ final class Database {
       throws RocksDBException {
     this.path = path;
     counts = new KeyCounts(config.countedKeys());
+    gaps = new KeyGaps(config.skippedRows());
     past = new ListHistory(config.historyKeys());
     versions = new VersionCache(config.versionCacheBytes());
     cache = new LRUCache(config.cacheBytes() + config.memtableBytes());
@@ -198,6 +200,10 @@ final class Database {
     return counts;
   }
 
+  KeyGaps gaps() {
+    return gaps;
+  }
+
   VersionCache versions() {
     return versions;
   }
@@ -254,6 +260,11 @@ final class Database {
     return status != null && status.getSubCode() == Status.SubCode.NoSpace
         ? new NoSpaceException(e)
         : new StoreException(e);
+  }
+
+  /** Whether a read has ended at a limit that its options set. */
+  static boolean isIncomplete(RocksDBException e) {
+    return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete;
   }
 
   /**

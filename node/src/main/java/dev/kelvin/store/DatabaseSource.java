@@ -24,6 +24,9 @@ final class DatabaseSource implements Source, AutoCloseable {
   /** Null if keys can be counted only by a scan. */
   private final RangeCount counts;
 
+  /** Number of keys that this source has scanned in the history. */
+  private long historyKeys;
+
   private DatabaseSource(Database database, KeyCounts.View counts, Snapshot snapshot, Meta meta) {
     this.database = database;
     this.counts = counts == null ? null : new RangeCount(this, counts);
@@ -53,7 +56,7 @@ final class DatabaseSource implements Source, AutoCloseable {
     return new DatabaseSource(database, counts, database.db().getSnapshot(), null);
   }
 
-  /** The state after the last batch. Only for the thread that writes the batches. */
+  /** The state after the last batch, until the next. Only for the thread that writes them. */
   static DatabaseSource latest(Database database, Meta meta) {
     return new DatabaseSource(database, null, null, meta);
   }
@@ -118,6 +121,7 @@ final class DatabaseSource implements Source, AutoCloseable {
   private Scan now(ByteString from, ByteString end, boolean cached) {
     return new NowScan(
         this,
+        database.gaps(),
         RowFormat.now(from),
         end == null ? RowFormat.after(RowFormat.NOW) : RowFormat.now(end),
         cached);
@@ -129,6 +133,16 @@ final class DatabaseSource implements Source, AutoCloseable {
    */
   Scan onceFrom(byte[] from) {
     return now(ByteString.copyFrom(from), null, false);
+  }
+
+  /** As {@link StoreConfig#skippedRows}. */
+  int skippedRows() {
+    return database.gaps().skippedRows();
+  }
+
+  /** Called for each key that is scanned in the history. */
+  void scannedHistory() {
+    historyKeys++;
   }
 
   /**
@@ -152,9 +166,18 @@ final class DatabaseSource implements Source, AutoCloseable {
     return now < 0 ? -1 : now + changed.surplus(from, end);
   }
 
+  /**
+   * For an old revision, it is a key for each revision whose changes have to be read. The keys that
+   * this source has scanned in the history count towards it, because a long scan pauses often.
+   */
   @Override
   public int countedKeys(long revision) {
-    return indexed(revision) ? database.counts().blockKeys() : database.past().historyKeys();
+    if (indexed(revision)) {
+      return database.counts().blockKeys();
+    }
+    var past = database.past();
+    long keys = past.unread(revision, revision()) - historyKeys;
+    return Math.clamp(keys, past.historyKeys(), Integer.MAX_VALUE);
   }
 
   @Override

@@ -28,8 +28,19 @@ final class HistoryScan extends RowIterator implements Source.Scan {
   private byte[] found;
   private Version version;
 
-  HistoryScan(DatabaseSource source, byte[] from, byte[] end, long revision, boolean all) {
-    super(source, end, true);
+  private boolean incomplete;
+
+  /**
+   * @param mostSkipped as for {@link RowIterator}
+   */
+  HistoryScan(
+      DatabaseSource source,
+      byte[] from,
+      byte[] end,
+      long revision,
+      boolean all,
+      long mostSkipped) {
+    super(source, end, true, mostSkipped);
     this.source = source;
     this.revision = revision;
     this.all = all;
@@ -58,9 +69,12 @@ final class HistoryScan extends RowIterator implements Source.Scan {
 
   private void advance() {
     row = iterator.isValid() ? iterator.key() : null;
-    if (row == null) {
-      check(iterator);
-    }
+    incomplete = row == null && gaveUp();
+  }
+
+  /** Whether the scan has ended early, among rows that a compaction has removed. */
+  boolean incomplete() {
+    return incomplete;
   }
 
   @Override
@@ -86,6 +100,9 @@ final class HistoryScan extends RowIterator implements Source.Scan {
           iterator.next();
         }
         advance();
+      }
+      if (incomplete) {
+        return false;
       }
       if (all) {
         return true;

@@ -76,6 +76,11 @@ final class ListHistory {
     return ByteString.copyFrom(key.asReadOnlyByteBuffer());
   }
 
+  /** Number of revisions whose changes {@link #since} would have to read. */
+  long unread(long revision, long current) {
+    return current - last(revision, current).through();
+  }
+
   /** The keys that changed between a revision and a later state; null if there are too many. */
   ChangedKeys since(long revision, DatabaseSource now) {
     long current = now.revision();

@@ -149,8 +149,7 @@ final class LogApplier {
     var before = live.meta();
     try (var base = DatabaseSource.latest(database, before)) {
       var batch = new LeaseBatch(base, leases, rows);
-      var state =
-          new Overlay(base, database.versions(), database.counts(), batch, rows, writeBytes);
+      var state = new Overlay(base, database, batch, rows, writeBytes);
       var run = new Run(state, batch, before, changeListener.wanted());
       int next = first;
       try {
@@ -164,8 +163,14 @@ final class LogApplier {
         }
       }
       run.publish(next - 1, rows, true);
-      database.counts().split(state.created(), base::keyBehind);
+      database.counts().split(state.created(), this::keyBehind);
       return next;
+    }
+  }
+
+  private byte[] keyBehind(byte[] from, int steps) {
+    try (var now = DatabaseSource.latest(database, live.meta())) {
+      return now.keyBehind(from, steps);
     }
   }
 

@@ -12,7 +12,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.Status;
 
 /**
  * One open database, and everything that is kept in memory about it. Installing a snapshot replaces
@@ -235,9 +234,7 @@ final class OpenStore {
         found = RowFormat.event(eventKey, event).version();
       }
     } catch (RocksDBException e) {
-      if (memoryOnly
-          && e.getStatus() != null
-          && e.getStatus().getCode() == Status.Code.Incomplete) {
+      if (memoryOnly && Database.isIncomplete(e)) {
         return null;
       }
       throw new StoreException(e);

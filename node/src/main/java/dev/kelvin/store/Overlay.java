@@ -21,6 +21,7 @@ final class Overlay extends WriteTxn {
   private final DatabaseSource base;
   private final VersionCache cache;
   private final KeyCounts counts;
+  private final KeyGaps gaps;
   private final LeaseBatch leases;
   private final RowBatch rows;
   private final Map<ByteString, Touched> touched = new HashMap<>();
@@ -43,17 +44,12 @@ final class Overlay extends WriteTxn {
    * @param room limit in bytes for changes whose data is not in the log entries, such as deleted
    *     keys
    */
-  Overlay(
-      DatabaseSource base,
-      VersionCache cache,
-      KeyCounts counts,
-      LeaseBatch leases,
-      RowBatch rows,
-      long room) {
+  Overlay(DatabaseSource base, Database database, LeaseBatch leases, RowBatch rows, long room) {
     super(base.revision(), base.compact());
     this.base = base;
-    this.cache = cache;
-    this.counts = counts;
+    cache = database.versions();
+    counts = database.counts();
+    gaps = database.gaps();
     this.leases = leases;
     this.rows = rows;
     this.room = room;
@@ -85,13 +81,15 @@ final class Overlay extends WriteTxn {
 
   @Override
   void write(ByteString key, Version version, Version previous) {
+    var row = RowFormat.now(key);
     if (version.deleted()) {
-      rows.delete(RowFormat.now(key));
+      rows.delete(row);
       deleted.add(key);
     } else {
-      rows.put(RowFormat.now(key), RowFormat.nowValue(version));
+      rows.put(row, RowFormat.nowValue(version));
       if (previous == null) {
         created.add(key);
+        gaps.created(row, version.mod());
       }
     }
     rows.putVersion(key, version, previous);

@@ -64,6 +64,9 @@ final class RangeRows implements AutoCloseable {
 
   private int walkedToCount;
 
+  /** Number of keys that are counted one by one before the source is asked for the rest. */
+  private int countedKeys;
+
   private boolean counted;
 
   /** Number of keys in the range up to the last returned row. */
@@ -182,7 +185,10 @@ final class RangeRows implements AutoCloseable {
       }
       count++;
       if (passed > limit || request.getCountOnly()) {
-        if (++walkedToCount == source.countedKeys(revision) && countRest()) {
+        if (walkedToCount++ == 0) {
+          countedKeys = source.countedKeys(revision);
+        }
+        if (walkedToCount == countedKeys && countRest()) {
           break;
         }
         continue;

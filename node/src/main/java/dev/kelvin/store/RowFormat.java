@@ -72,6 +72,10 @@ final class RowFormat {
     return Arrays.copyOf(row, row.length + 1);
   }
 
+  static boolean isBefore(byte[] row, byte[] other) {
+    return Arrays.compareUnsigned(row, other) < 0;
+  }
+
   static byte[] lease(long id) {
     var row = new byte[9];
     row[0] = LEASE;

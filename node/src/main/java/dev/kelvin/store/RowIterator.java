@@ -16,8 +16,19 @@ class RowIterator implements AutoCloseable {
    * @param cached whether blocks that are read from the disk stay in the block cache
    */
   RowIterator(DatabaseSource source, byte[] end, boolean cached) {
+    this(source, end, cached, 0);
+  }
+
+  /**
+   * @param mostSkipped number of deleted or replaced rows after which a step gives up; 0 for any
+   */
+  RowIterator(DatabaseSource source, byte[] end, boolean cached, long mostSkipped) {
     bound = new Slice(end);
-    bounded = new ReadOptions(source.options()).setIterateUpperBound(bound).setFillCache(cached);
+    bounded =
+        new ReadOptions(source.options())
+            .setIterateUpperBound(bound)
+            .setFillCache(cached)
+            .setMaxSkippableInternalKeys(mostSkipped);
     iterator = source.db().newIterator(bounded);
   }
 
@@ -26,6 +37,19 @@ class RowIterator implements AutoCloseable {
     try {
       iterator.status();
     } catch (RocksDBException e) {
+      throw new StoreException(e);
+    }
+  }
+
+  /** Returns whether the iteration ended at the limit for skipped rows. Throws other failures. */
+  final boolean gaveUp() {
+    try {
+      iterator.status();
+      return false;
+    } catch (RocksDBException e) {
+      if (Database.isIncomplete(e)) {
+        return true;
+      }
       throw new StoreException(e);
     }
   }

@@ -9,8 +9,10 @@ package dev.kelvin.store;
  * @param writeBytes heap for the changes of one write batch; a command that changes more is written
  *     to the database in parts
  * @param countedKeys number of neighbouring keys that are counted together
- * @param historyKeys number of keys that a read of an old revision scans before it asks which keys
- *     have changed since, which can take long
+ * @param historyKeys number of keys that a read of an old revision scans at least before it asks
+ *     which keys have changed since, which can take long
+ * @param skippedRows number of neighbouring deleted rows that a scan passes before it looks for a
+ *     faster way
  * @param automatic whether RocksDB compacts by itself and flushes when it is closed; if not, only
  *     {@link Store#flush} writes to the disk, so that closing the store is like a power loss
  */
@@ -21,6 +23,7 @@ public record StoreConfig(
     long writeBytes,
     int countedKeys,
     int historyKeys,
+    int skippedRows,
     boolean automatic,
     CommandCodec codec) {
   /**
@@ -29,13 +32,21 @@ public record StoreConfig(
    */
   public static StoreConfig sized(long cacheBytes, long memtableBytes) {
     return new StoreConfig(
-        cacheBytes, memtableBytes, cacheBytes, 8 << 20, 128, 512, true, CommandCodec.standard());
+        cacheBytes,
+        memtableBytes,
+        cacheBytes,
+        8 << 20,
+        128,
+        512,
+        128,
+        true,
+        CommandCodec.standard());
   }
 
   /** For a simulation, in which the test controls time and I/O. */
   public static StoreConfig simulated() {
     return new StoreConfig(
-        8 << 20, 1L << 30, 1 << 20, 2 << 10, 4, 4, false, CommandCodec.standard());
+        8 << 20, 1L << 30, 1 << 20, 2 << 10, 4, 4, 4, false, CommandCodec.standard());
   }
 
   public StoreConfig withCodec(CommandCodec other) {
@@ -46,6 +57,7 @@ public record StoreConfig(
         writeBytes,
         countedKeys,
         historyKeys,
+        skippedRows,
         automatic,
         other);
   }

@@ -168,6 +168,7 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
   void publish() {
     database.versions().clear();
     database.counts().forget();
+    database.gaps().forget(revision());
   }
 
   @Override

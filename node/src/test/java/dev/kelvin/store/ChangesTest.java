@@ -75,7 +75,8 @@ class ChangesTest {
   @Test
   void aShortChangeSharesNoMemoryWithALongEntryBeforeIt() {
     var oneBatch =
-        new StoreConfig(8 << 20, 1L << 30, 1 << 20, 8 << 20, 4, 4, false, CommandCodec.standard());
+        new StoreConfig(
+            8 << 20, 1L << 30, 1 << 20, 8 << 20, 4, 4, 4, false, CommandCodec.standard());
     try (var store = Store.open(directory, oneBatch)) {
       var told = new ArrayList<Change>();
       store.listen(

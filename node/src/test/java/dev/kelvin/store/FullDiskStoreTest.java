@@ -24,7 +24,8 @@ class FullDiskStoreTest {
 
   /** Memory for less than what the deletion of all keys writes. */
   private static final StoreConfig SMALL =
-      new StoreConfig(8 << 20, 2 << 20, 1 << 20, 64 << 10, 128, 512, true, CommandCodec.standard());
+      new StoreConfig(
+          8 << 20, 2 << 20, 1 << 20, 64 << 10, 128, 512, 128, true, CommandCodec.standard());
 
   @TempDir Path dir;
 

@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
+import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.sim.SimStoreDirectory;
 import java.nio.file.Path;
+import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,7 +21,7 @@ import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** How much of the database a read of an old revision touches, as RocksDB counts it. */
+/** How much of the database a read touches, as RocksDB counts it. */
 class ReadCostTest {
   private final Store store = Store.open(new SimStoreDirectory(), StoreConfig.simulated());
   private final Feed feed = new Feed(store);
@@ -49,6 +51,29 @@ class ReadCostTest {
     feed.apply();
   }
 
+  /** Takes a tenth of the revisions that {@link #fill} takes. */
+  private void fillInTens(String prefix, int keys, String value) {
+    for (int first = 0; first < keys; first += 10) {
+      var txn = TxnRequest.newBuilder();
+      for (int i = first; i < first + 10; i++) {
+        txn.addSuccessBuilder().setRequestPut(put(prefix + i, value));
+      }
+      feed.run(txn.build());
+    }
+  }
+
+  private void compact() {
+    feed.run(compaction(store.revision()));
+    while (store.hasHousekeeping()) {
+      store.housekeep();
+    }
+  }
+
+  private void assertFewRowsPassed() {
+    long rows = counts.getInternalKeySkippedCount() + counts.getInternalDeleteSkippedCount();
+    assertTrue(rows < 100, rows + " rows");
+  }
+
   /** Returns the number of keys. Afterwards, {@link #counts} has the cost of this read. */
   private long read(RangeRequest request, long revision) {
     counts.reset();
@@ -61,10 +86,7 @@ class ReadCostTest {
     feed.run(delete("d", "e"));
     feed.run(put("z", "v"));
     long revision = store.revision();
-    feed.run(compaction(revision));
-    while (store.hasHousekeeping()) {
-      store.housekeep();
-    }
+    compact();
     for (int i = 0; i < 20; i++) {
       feed.run(put("e", "v"));
     }
@@ -74,11 +96,67 @@ class ReadCostTest {
     }
   }
 
+  /** As with a lock, a queue or the registrations of services. */
+  @Test
+  void aRangeCostsNothingForTheKeysThatWereDeletedInIt() {
+    feed.run(put("a5", "stays"));
+    var random = new Random(1);
+    for (int i = 0; i < 1000; i++) {
+      var key = "a" + random.nextLong(Long.MAX_VALUE);
+      feed.run(put(key, "v"));
+      assertEquals(2, read(range("a", "b"), 0));
+      assertFewRowsPassed();
+      feed.run(delete(key, ""));
+    }
+    counts.reset();
+    feed.run(delete("a", "b"));
+    assertFewRowsPassed();
+    assertEquals(0, read(range("a", "b"), 0));
+  }
+
+  @Test
+  void anOldRevisionCostsNothingForCompactedVersions() {
+    fill("a", 3, "v");
+    for (int i = 0; i < 1000; i++) {
+      feed.add(put("a1", "v"));
+    }
+    feed.apply();
+    compact();
+    feed.run(delete("a2", ""));
+    assertEquals(3, read(range("a", "b"), store.revision() - 1));
+    assertFewRowsPassed();
+  }
+
+  @Test
+  void aShortListDoesNotReadManyRevisionsSince() {
+    fill("a", 20, "v");
+    long revision = store.revision();
+    fill("b", 1000, "v");
+    for (long limit : new long[] {0, 1}) {
+      assertEquals(20, read(range("a", "b").toBuilder().setLimit(limit).build(), revision));
+      assertFewRowsPassed();
+    }
+  }
+
+  @Test
+  void aLongListSomeRevisionsBehindIsNotCountedKeyByKey() {
+    fill("a", 10_000, "v");
+    var page = range("a", "b").toBuilder().setLimit(1).build();
+    read(page, 0);
+    while (store.hasHousekeeping()) {
+      store.housekeep();
+    }
+    long revision = store.revision();
+    fill("b", 10, "v");
+    assertEquals(10_000, read(page, revision));
+    assertFewRowsPassed();
+  }
+
   @Test
   void aShortListDoesNotReadAllValuesThatWereWrittenSince() {
     fill("a", 20, "v");
     long revision = store.revision();
-    fill("b", 150, "v".repeat(1 << 20));
+    fillInTens("b", 150, "v".repeat(1 << 20));
     assertEquals(20, read(range("a", "b"), revision));
     assertTrue(
         counts.getInternalKeySkippedCount() < 150, counts.getInternalKeySkippedCount() + " rows");
@@ -89,7 +167,7 @@ class ReadCostTest {
     fill("a", 20, "v");
     long revision = store.revision();
     // The changed keys of one revision can be remembered, but not those of two.
-    fill("b".repeat(30_000), 100, "v");
+    fillInTens("b".repeat(30_000), 100, "v");
     for (int page = 0; page < 3; page++) {
       for (int list = 0; list < 2; list++) {
         assertEquals(20 - list, read(range("a", "b"), revision - list));

@@ -32,7 +32,7 @@ class StoreConcurrencyTest {
   void aReaderSeesTheStateOfTheRevisionInTheHeader() throws Exception {
     // A cache of a few versions only: the paths by cache, by database and by snapshot all occur.
     var config =
-        new StoreConfig(1 << 20, 64 << 20, 300, 2 << 10, 4, 4, false, CommandCodec.standard());
+        new StoreConfig(1 << 20, 64 << 20, 300, 2 << 10, 4, 4, 4, false, CommandCodec.standard());
     try (var store = Store.open(new SimStoreDirectory(), config);
         var threads = Executors.newFixedThreadPool(4)) {
       var stop = new AtomicBoolean();
