@@ -45,6 +45,7 @@ final class CompareCommand {
               Option.flag("--large", "Also requests that touch a million keys."),
               Section.LARGE.option(),
               Section.LISTS.option(),
+              Section.CHURN.option(),
               Section.TEN_MILLION.option(),
               Section.LOGINS.option(),
               Section.API_SERVER.option(),
@@ -198,6 +199,13 @@ final class CompareCommand {
       var etcds = found(new EtcdCluster(etcd, data.resolve("etcd-lists")));
       var kelvins = found(new KelvinCluster(kelvin, data.resolve("kelvin-lists")));
       WholeLists.run(etcdctl, etcds, kelvins, rounds, verdicts, out);
+      etcds.close();
+      kelvins.close();
+    }
+    if (alone == Section.CHURN) {
+      var etcds = found(new EtcdCluster(etcd, data.resolve("etcd-churn")));
+      var kelvins = found(new KelvinCluster(kelvin, data.resolve("kelvin-churn")));
+      Churn.run(etcds, kelvins, rounds, verdicts, out);
       etcds.close();
       kelvins.close();
     }
