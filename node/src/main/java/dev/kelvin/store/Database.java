@@ -75,6 +75,8 @@ final class Database {
    */
   private final Set<StreamedRange> listings = ConcurrentHashMap.newKeySet();
 
+  private volatile boolean flushDue;
+
   private Database(Env env, String path, StoreConfig config, boolean create)
       throws RocksDBException {
     this.path = path;
@@ -287,7 +289,17 @@ final class Database {
     }
   }
 
+  /** Asks the store's housekeeping to {@link #flush}. */
+  void requestFlush() {
+    flushDue = true;
+  }
+
+  boolean flushDue() {
+    return flushDue;
+  }
+
   void flush() {
+    flushDue = false;
     try (var wait = new FlushOptions().setWaitForFlush(true)) {
       db.flush(wait, families);
     } catch (RocksDBException e) {

@@ -121,7 +121,6 @@ final class DatabaseSource implements Source, AutoCloseable {
   private Scan now(ByteString from, ByteString end, boolean cached) {
     return new NowScan(
         this,
-        database.gaps(),
         RowFormat.now(from),
         end == null ? RowFormat.after(RowFormat.NOW) : RowFormat.now(end),
         cached);
@@ -135,9 +134,8 @@ final class DatabaseSource implements Source, AutoCloseable {
     return now(ByteString.copyFrom(from), null, false);
   }
 
-  /** As {@link StoreConfig#skippedRows}. */
-  int skippedRows() {
-    return database.gaps().skippedRows();
+  KeyGaps gaps() {
+    return database.gaps();
   }
 
   /** Called for each key that is scanned in the history. */

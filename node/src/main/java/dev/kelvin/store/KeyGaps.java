@@ -7,9 +7,9 @@ import java.util.Arrays;
 import java.util.TreeMap;
 
 /**
- * Remembers where scans of the newest versions found nothing but deleted keys, so that later scans
- * jump over them. RocksDB passes deleted rows one by one until it has merged its files, and a queue
- * or a lock leaves very many in one range. Thread-safe.
+ * Remembers where a {@link GapScan} found nothing but deleted rows, so that later scans jump over
+ * them. RocksDB passes deleted rows one by one until it has merged its files, and a queue or a lock
+ * leaves very many in one range. Thread-safe.
  */
 final class KeyGaps {
   /**
@@ -94,7 +94,7 @@ final class KeyGaps {
     keepBudget();
   }
 
-  /** Must be called before the row of a new key is written. */
+  /** Must be called before a new row is written to a table that has gaps. */
   synchronized void created(byte[] row, long revision) {
     if (!wanted) {
       recentSince = Math.max(recentSince, revision);
@@ -111,7 +111,7 @@ final class KeyGaps {
     keepBudget();
   }
 
-  /** Drops all gaps. Must be called for a revision that does not report the keys it creates. */
+  /** Drops all gaps. Must be called for a revision that does not report the rows it creates. */
   synchronized void forget(long revision) {
     gaps.clear();
     recentSince = Math.max(recentSince, revision);

@@ -75,30 +75,19 @@ final class LeaseRows {
    * Meta#indexed}).
    */
   void keys(long id, Consumer<ByteString> visitor) {
-    var prefix = RowFormat.attached(id);
-    try (var rows = new RowIterator(source, attachedEnd(id), true)) {
-      var iterator = rows.iterator;
-      iterator.seek(prefix);
-      for (; iterator.isValid(); iterator.next()) {
+    try (var rows = attached(id)) {
+      while (rows.next()) {
         if (source.retired()) {
           throw new StreamedRange.GoneException();
         }
-        var row = iterator.key();
-        if (!Arrays.equals(row, 0, prefix.length, prefix, 0, prefix.length)) {
-          break;
-        }
-        visitor.accept(RowFormat.attachedKey(row));
+        visitor.accept(RowFormat.attachedKey(rows.row()));
       }
-      RowIterator.check(iterator);
     }
   }
 
-  /**
-   * Returns the bound after the rows of a lease's keys. A scan must end there: after them there can
-   * be very many tombstones of leases that have ended, which the iterator would have to skip.
-   */
-  private static byte[] attachedEnd(long id) {
-    return id == -1 ? RowFormat.after(RowFormat.ATTACHED) : RowFormat.attached(id + 1);
+  private GapScan attached(long id) {
+    var end = id == -1 ? RowFormat.after(RowFormat.ATTACHED) : RowFormat.attached(id + 1);
+    return new GapScan(source, RowFormat.attached(id), end, true);
   }
 
   /** Like {@link Reader#areLeaseKeysWithin}, for this state. */
@@ -123,16 +112,13 @@ final class LeaseRows {
    * @param ignored tells the keys that do not count
    */
   boolean areWithin(long id, KeyRanges ranges, Predicate<ByteString> ignored) {
-    try (var rows = new RowIterator(source, attachedEnd(id), true)) {
-      var iterator = rows.iterator;
-      iterator.seek(RowFormat.attached(id));
-      while (iterator.isValid()) {
+    try (var rows = attached(id)) {
+      while (rows.next()) {
         if (source.retired()) {
           throw new StreamedRange.GoneException();
         }
-        var key = RowFormat.attachedKey(iterator.key());
+        var key = RowFormat.attachedKey(rows.row());
         if (ignored.test(key)) {
-          iterator.next();
           continue;
         }
         if (!ranges.contains(key)) {
@@ -142,9 +128,8 @@ final class LeaseRows {
         if (end == null) {
           break;
         }
-        iterator.seek(RowFormat.attached(id, end));
+        rows.skipTo(RowFormat.attached(id, end));
       }
-      RowIterator.check(iterator);
       return true;
     }
   }

@@ -280,7 +280,7 @@ final class OpenStore {
   }
 
   boolean hasHousekeeping() {
-    return housekeeping.done() < meta.compact() || countsDue();
+    return housekeeping.done() < meta.compact() || countsDue() || database.flushDue();
   }
 
   boolean housekeep() {
@@ -288,6 +288,9 @@ final class OpenStore {
       return hasHousekeeping();
     }
     try {
+      if (database.flushDue()) {
+        database.flush();
+      }
       countKeys();
       long compact = meta.compact();
       if (housekeeping.done() >= compact) {

@@ -93,7 +93,11 @@ final class Overlay extends WriteTxn {
       }
     }
     rows.putVersion(key, version, previous);
-    leases.move(key, previous == null ? 0 : previous.lease(), version.lease());
+    long previousLease = previous == null ? 0 : previous.lease();
+    leases.move(key, previousLease, version.lease());
+    if (version.lease() != 0 && version.lease() != previousLease) {
+      gaps.created(RowFormat.attached(version.lease(), key), version.mod());
+    }
     var now = new Touched(version, touched.get(key));
     touched.put(key, now);
     if (ordered != null) {

@@ -38,7 +38,7 @@ final class PastScan implements Source.Scan {
     this.all = all;
     keysLeft = source.countedKeys(revision);
     long behind = source.revision() - revision;
-    rows = history(behind > 0 ? source.skippedRows() + ROWS_PER_CHANGE * behind : 0);
+    rows = history(behind > 0 ? source.gaps().skippedRows() + ROWS_PER_CHANGE * behind : 0);
   }
 
   /** The lowest key that can come next. */

@@ -14,7 +14,8 @@ package dev.kelvin.store;
  * @param skippedRows number of neighbouring deleted rows that a scan passes before it looks for a
  *     faster way
  * @param automatic whether RocksDB compacts by itself and flushes when it is closed; if not, only
- *     {@link Store#flush} writes to the disk, so that closing the store is like a power loss
+ *     {@link Store#flush} and housekeeping write to the disk, so that closing the store is like a
+ *     power loss
  */
 public record StoreConfig(
     long cacheBytes,

@@ -30,6 +30,8 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
   /** Whether these are all deletions, in key order. */
   private boolean deletesInOrder = true;
 
+  private boolean indexedAsRange;
+
   private ByteString firstKey;
   private ByteString lastKey;
 
@@ -145,6 +147,7 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
       batch.delete(
           RowFormat.attached(previousLease, firstKey), RowFormat.attached(previousLease, lastKey));
     }
+    indexedAsRange = true;
     return true;
   }
 
@@ -169,6 +172,10 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
     database.versions().clear();
     database.counts().forget();
     database.gaps().forget(revision());
+    if (indexedAsRange) {
+      // Every scan would pass the deleted rows that are still in the memtable, without noticing it.
+      database.requestFlush();
+    }
   }
 
   @Override

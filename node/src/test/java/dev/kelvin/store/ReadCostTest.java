@@ -1,7 +1,9 @@
 package dev.kelvin.store;
 
+import static dev.kelvin.store.Feed.bytes;
 import static dev.kelvin.store.Feed.compaction;
 import static dev.kelvin.store.Feed.delete;
+import static dev.kelvin.store.Feed.grant;
 import static dev.kelvin.store.Feed.put;
 import static dev.kelvin.store.Feed.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -11,6 +13,7 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.sim.SimStoreDirectory;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,6 +67,10 @@ class ReadCostTest {
 
   private void compact() {
     feed.run(compaction(store.revision()));
+    housekeep();
+  }
+
+  private void housekeep() {
     while (store.hasHousekeeping()) {
       store.housekeep();
     }
@@ -115,6 +122,27 @@ class ReadCostTest {
   }
 
   @Test
+  void aLeaseCostsNothingForTheKeysThatItHad() {
+    feed.run(grant(1, 60));
+    for (int i = 0; i < 1000; i++) {
+      feed.run(put("a" + i, "v", 1));
+      counts.reset();
+      assertEquals(List.of(bytes("a" + i)), store.leaseKeys(1).keys());
+      assertFewRowsPassed();
+      feed.run(delete("a" + i, ""));
+    }
+  }
+
+  @Test
+  void aRangeCostsNothingForTheKeysThatALargeCommandDeleted() {
+    fill("a", 1000, "v");
+    feed.run(delete("a", "b"));
+    housekeep();
+    assertEquals(0, read(range("a", "b"), 0));
+    assertTrue(counts.getNextOnMemtableCount() < 100, counts.getNextOnMemtableCount() + " rows");
+  }
+
+  @Test
   void anOldRevisionCostsNothingForCompactedVersions() {
     fill("a", 3, "v");
     for (int i = 0; i < 1000; i++) {
@@ -143,9 +171,7 @@ class ReadCostTest {
     fill("a", 10_000, "v");
     var page = range("a", "b").toBuilder().setLimit(1).build();
     read(page, 0);
-    while (store.hasHousekeeping()) {
-      store.housekeep();
-    }
+    housekeep();
     long revision = store.revision();
     fill("b", 10, "v");
     assertEquals(10_000, read(page, revision));
