@@ -246,7 +246,7 @@ public final class LeaseRequests {
     var times = member.get().leaseTimes();
     long revision = reader.revision();
     times.inOrder(
-        reader.leases(),
+        () -> exchange.gone() ? List.of() : reader.leases(),
         exchange.executor(),
         leases -> {
           var response = LeaseLeasesResponse.newBuilder().setHeader(header(revision));

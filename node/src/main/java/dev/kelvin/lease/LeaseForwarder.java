@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Forwards lease queries to the leader. There is one call at a time, which contains many queries.
@@ -102,12 +103,12 @@ public final class LeaseForwarder implements LeaseTimes {
   }
 
   @Override
-  public void inOrder(List<Lease> leases, Executor asker, Consumer<List<Lease>> answer) {
+  public void inOrder(Supplier<List<Lease>> leases, Executor asker, Consumer<List<Lease>> answer) {
     executor.execute(
         () -> {
           lists.add(
               () -> {
-                var ordered = lessor.inOrder(leases);
+                var ordered = lessor.inOrder(leases.get());
                 hand(asker, () -> answer.accept(ordered));
               });
           if (lists.size() == 1) {

@@ -5,6 +5,7 @@ import dev.kelvin.store.Lease;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Answers lease queries on any node, although only the leader knows the answers. Calls return at
@@ -23,6 +24,8 @@ public interface LeaseTimes {
 
   /**
    * Sorts leases by the time at which they expire, if this node leads. Otherwise sorts them by ID.
+   *
+   * @param leases called when it is this list's turn, so that a list that waits takes no memory
    */
-  void inOrder(List<Lease> leases, Executor executor, Consumer<List<Lease>> answer);
+  void inOrder(Supplier<List<Lease>> leases, Executor executor, Consumer<List<Lease>> answer);
 }

@@ -9,6 +9,7 @@ import dev.kelvin.store.Lease;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The leases of a {@link FakeStore}. Every lease has its whole time left. */
 record FakeLeaseTimes(FakeReplica replica, FakeStore store) implements LeaseTimes {
@@ -29,8 +30,9 @@ record FakeLeaseTimes(FakeReplica replica, FakeStore store) implements LeaseTime
   }
 
   @Override
-  public void inOrder(List<Lease> leases, Executor executor, Consumer<List<Lease>> answer) {
+  public void inOrder(
+      Supplier<List<Lease>> leases, Executor executor, Consumer<List<Lease>> answer) {
     executor.execute(
-        () -> answer.accept(leases.stream().sorted(comparingLong(Lease::id)).toList()));
+        () -> answer.accept(leases.get().stream().sorted(comparingLong(Lease::id)).toList()));
   }
 }

@@ -147,7 +147,7 @@ class LeaseForwarderTest {
   void aRenewalDoesNotWaitForABurstOfLists() {
     var callsBefore = new ArrayList<Integer>();
     for (int i = 0; i < 3; i++) {
-      forwarder.inOrder(List.of(), Runnable::run, _ -> callsBefore.add(calls.size()));
+      forwarder.inOrder(List::of, Runnable::run, _ -> callsBefore.add(calls.size()));
     }
     ask(1);
     assertEquals(3, callsBefore.size());
