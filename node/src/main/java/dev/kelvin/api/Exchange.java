@@ -48,6 +48,16 @@ public interface Exchange {
     action.run();
   }
 
+  /**
+   * Takes the memory for a response that was measured before it was built, and may have grown
+   * since. Called by the thread that has built it, before that builds another.
+   *
+   * @return the outcome, or a failure if there is no memory for it
+   */
+  default Outcome charge(Outcome outcome) {
+    return outcome;
+  }
+
   /** Bytes that a response takes until the client has received it. Any thread. */
   default long bytes(RangeResponse response) {
     return response.getSerializedSize();

@@ -3,6 +3,7 @@ package dev.kelvin.api;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
+import dev.kelvin.store.Outcome;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
@@ -42,6 +43,11 @@ public interface ForwardingExchange extends Exchange {
   @Override
   default void whenLeft(Duration patience, Runnable action) {
     exchange().whenLeft(patience, action);
+  }
+
+  @Override
+  default Outcome charge(Outcome outcome) {
+    return exchange().charge(outcome);
   }
 
   @Override

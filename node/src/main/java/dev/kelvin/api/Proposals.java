@@ -75,6 +75,11 @@ final class Proposals {
           public boolean abandoned() {
             return exchange.gone();
           }
+
+          @Override
+          public Outcome charge(Outcome outcome) {
+            return exchange.charge(outcome);
+          }
         });
   }
 

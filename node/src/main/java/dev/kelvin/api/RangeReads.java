@@ -7,6 +7,7 @@ import dev.kelvin.runtime.Node;
 import dev.kelvin.store.Outcome;
 import dev.kelvin.store.Reader;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -32,6 +33,10 @@ final class RangeReads {
   private final Node node;
   private final ReadPool pool;
   private final ResponseMemory unsent;
+
+  /** For what responses have grown since they were measured. */
+  private final MemoryBudget growth;
+
   private final Duration patience;
   private final StreamedReads longReads;
 
@@ -39,6 +44,7 @@ final class RangeReads {
     this.node = node;
     this.pool = pool;
     unsent = new ResponseMemory(limits.bytes());
+    growth = new MemoryBudget(limits.bytes());
     patience = limits.patience();
     longReads = new StreamedReads(node, pool, limits, maxRequestBytes);
   }
@@ -157,8 +163,9 @@ final class RangeReads {
    * Starts a write that also reads, on the executor, once there is enough memory for its response.
    *
    * @param waiting size of the request
+   * @param write gets the exchange to answer
    */
-  void reserve(Length length, int waiting, Exchange exchange, Runnable write) {
+  void reserve(Length length, int waiting, Exchange exchange, Consumer<Exchange> write) {
     measure(length, true, waiting, exchange, write);
   }
 
@@ -167,7 +174,7 @@ final class RangeReads {
    * it.
    */
   private void measure(
-      Length length, boolean brief, int waiting, Exchange exchange, Runnable write) {
+      Length length, boolean brief, int waiting, Exchange exchange, Consumer<Exchange> write) {
     Runnable read =
         () -> {
           if (exchange.gone()) {
@@ -190,7 +197,7 @@ final class RangeReads {
     }
   }
 
-  private void reserve(long length, int waiting, Exchange exchange, Runnable write) {
+  private void reserve(long length, int waiting, Exchange exchange, Consumer<Exchange> write) {
     if (length > maxWriteAnswer()) {
       refuse(exchange, ApiError.answerTooLong(length, maxWriteAnswer()));
       return;
@@ -200,24 +207,28 @@ final class RangeReads {
       return;
     }
     // The response exists twice for a while: as it is read and as it is sent.
-    take(2 * length, waiting, exchange, write);
+    take(2 * length, waiting, measured(exchange, length), write);
   }
 
   /** As {@link #reserve}, for a write whose response has at most {@link #COUNTED_BYTES} bytes. */
-  void reserveShort(int length, int waiting, Exchange exchange, Runnable write) {
+  void reserveShort(int length, int waiting, Exchange exchange, Consumer<Exchange> write) {
     if (exchange.unread() + length <= COUNTED_BYTES) {
       exchange.expect(length);
-      write.run();
+      write.accept(measured(exchange, length));
     } else {
-      take(Math.max(length, WriteResponseSizes.LEAST), waiting, exchange, write);
+      take(Math.max(length, WriteResponseSizes.LEAST), waiting, measured(exchange, length), write);
     }
   }
 
-  private void take(long bytes, int waiting, Exchange exchange, Runnable write) {
+  private Exchange measured(Exchange exchange, long length) {
+    return new MeasuredResponse(exchange, length, growth, patience);
+  }
+
+  private void take(long bytes, int waiting, Exchange exchange, Consumer<Exchange> write) {
     Runnable begin =
         () -> {
           exchange.whenLeft(patience, () -> unsent.giveBack(bytes));
-          write.run();
+          write.accept(exchange);
         };
     if (!unsent.take(bytes, waiting, exchange::gone, () -> exchange.executor().execute(begin))) {
       refuse(exchange, ApiError.TOO_MANY_REQUESTS);

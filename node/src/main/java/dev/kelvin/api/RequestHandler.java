@@ -43,6 +43,7 @@ public final class RequestHandler {
   private final RangeReads ranges;
   private final Access access;
   private final RequestMemory reads;
+  private final RequestMemory writes;
 
   /** Memory for requests that this node would refuse if it had the latest rights already. */
   private final MemoryBudget doubtful;
@@ -59,6 +60,7 @@ public final class RequestHandler {
     access = new Access(node, authenticator);
     doubtful = new MemoryBudget(DOUBTFUL_REQUESTS * (long) limits.maxRequestBytes());
     reads = new RequestMemory(answers.bytes());
+    writes = new RequestMemory(answers.bytes());
     quota = new SpaceQuota(node, limits.quotaBytes(), System::nanoTime);
     proposals = new Proposals(node, access, quota);
     ranges = new RangeReads(node, pool, answers, limits.maxRequestBytes());
@@ -129,6 +131,14 @@ public final class RequestHandler {
     } else {
       exchange.refuse(refusal);
     }
+  }
+
+  /**
+   * Runs an action that answers a put, or refuses the put if there is no memory. For a server that
+   * keeps the value until then, beside the proposal, and also if the client is gone.
+   */
+  public void hold(PutRequest request, Exchange exchange, Consumer<Exchange> action) {
+    writes.hold(request, exchange, action);
   }
 
   public void range(RangeRequest request, Exchange exchange) {
@@ -254,12 +264,11 @@ public final class RequestHandler {
   }
 
   private void scan(TxnRequest request, WriteResponseSizes.Answer answer, Exchange exchange) {
-    Consumer<Exchange> read = checked -> store.longInPool(checked, reader -> reader.txn(request));
-    reserve(
-        request,
+    Consumer<Exchange> read =
+        checked -> store.longInPool(checked, reader -> checked.charge(reader.txn(request)));
+    barrier(
         exchange,
-        answer,
-        () -> barrier(exchange, () -> checkedRead(request, exchange, read)));
+        () -> reserve(request, exchange, answer, measured -> checkedRead(request, measured, read)));
   }
 
   /**
@@ -275,20 +284,23 @@ public final class RequestHandler {
       Exchange exchange,
       WriteResponseSizes.Answer answer) {
     boolean admitted = fault == null && admit(exchange, false) == null;
-    Runnable write = () -> propose(kind, request, payload, fault, cost, exchange);
+    Consumer<Exchange> write = measured -> propose(kind, request, payload, fault, cost, measured);
     if (admitted) {
       require(request, exchange, () -> reserve(request, exchange, answer, write));
     } else {
-      write.run();
+      write.accept(exchange);
     }
   }
 
   private void reserve(
-      MessageLite request, Exchange exchange, WriteResponseSizes.Answer answer, Runnable write) {
+      MessageLite request,
+      Exchange exchange,
+      WriteResponseSizes.Answer answer,
+      Consumer<Exchange> write) {
     int waiting = RequestMemory.size(request);
     var member = node.member();
     if (member.isEmpty()) {
-      write.run();
+      write.accept(exchange);
       return;
     }
     long length = WriteResponseSizes.shortLength(answer, member.get().reader());
@@ -475,6 +487,6 @@ public final class RequestHandler {
 
   /** As {@link RangeReads#reserve}. */
   void reserve(ToLongFunction<Reader> length, Exchange exchange, Runnable then) {
-    ranges.reserve((reader, _, _) -> length.applyAsLong(reader), 0, exchange, then);
+    ranges.reserve((reader, _, _) -> length.applyAsLong(reader), 0, exchange, _ -> then.run());
   }
 }

@@ -1,5 +1,6 @@
 package dev.kelvin.replica;
 
+import dev.kelvin.error.ApiError;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.SnapshotMeta;
 import dev.kelvin.store.ClusterState;
@@ -182,6 +183,14 @@ final class ApplyLoop implements StateMachine.Listener {
       pending.fail(Replica.Failure.TIMEOUT, answers);
     }
     return false;
+  }
+
+  @Override
+  public Outcome charge(long request, Outcome.Done response) {
+    var pending = requests.get(request);
+    return pending == null
+        ? new Outcome.Failed(ApiError.TIMEOUT)
+        : pending.completion.charge(response);
   }
 
   @Override

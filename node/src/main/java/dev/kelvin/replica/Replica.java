@@ -26,6 +26,14 @@ public interface Replica {
     default boolean abandoned() {
       return false;
     }
+
+    /**
+     * Returns the outcome, or a failure if there is no memory to keep it. Called on the applying
+     * thread as soon as a response is built.
+     */
+    default Outcome charge(Outcome outcome) {
+      return outcome;
+    }
   }
 
   /** Is informed when a local read is linearizable. */

@@ -249,7 +249,9 @@ final class LogApplier {
       boolean wanted = listener.waits(command.incarnation(), command.request());
       var outcome = applier.apply(command, entry.term(), wanted);
       if (wanted) {
-        answers.add(new Answer(command.request(), outcome));
+        long request = command.request();
+        var kept = outcome instanceof Outcome.Done done ? listener.charge(request, done) : outcome;
+        answers.add(new Answer(request, kept));
       }
       if (entry.kind() == EntryKind.MEMBERSHIP) {
         memberships.add(new MembershipEntry(entry.index(), applier.cluster()));

@@ -17,6 +17,14 @@ public interface StateMachine extends AutoCloseable {
     boolean waits(long incarnation, long request);
 
     /**
+     * Called with a response before the next command is applied. Returns the outcome to keep, which
+     * is a failure if there is no memory for the response.
+     */
+    default Outcome charge(long request, Outcome.Done response) {
+      return response;
+    }
+
+    /**
      * Called with the outcome of a command that this process waits for, once the batch is readable.
      */
     void outcome(long request, Outcome outcome);

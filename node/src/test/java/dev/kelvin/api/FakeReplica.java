@@ -65,7 +65,8 @@ public final class FakeReplica implements Replica {
             store.apply(kind, payload);
             completion.failed(Failure.TIMEOUT);
           } else {
-            completion.done(outcome != null ? outcome : store.apply(kind, payload));
+            completion.done(
+                completion.charge(outcome != null ? outcome : store.apply(kind, payload)));
           }
         };
     // A test that has seen the new count may call release(), which must find the proposal.

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.replica.Replica;
@@ -18,7 +19,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Reads that wait for the leader cannot fill the heap. */
+/** Requests that wait for the leader cannot fill the heap. */
 class RequestMemoryTest {
   private static final int BUDGET = 8 << 20;
 
@@ -60,6 +61,17 @@ class RequestMemoryTest {
     return exchange;
   }
 
+  private RecordedExchange put() {
+    var put =
+        PutRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("k"))
+            .setValue(ByteString.copyFrom(new byte[500_000]))
+            .build();
+    var exchange = new RecordedExchange(false);
+    requests.hold(put, exchange, held -> requests.put(put, put.toByteArray(), held));
+    return exchange;
+  }
+
   /** Makes requests until one is refused, and returns the others. */
   private static List<RecordedExchange> fill(Supplier<RecordedExchange> request, int bytesEach) {
     var waiting = new ArrayList<RecordedExchange>();
@@ -81,6 +93,16 @@ class RequestMemoryTest {
     assertInstanceOf(Outcome.Done.class, small.answer());
     waiting.forEach(exchange -> assertInstanceOf(Outcome.Done.class, exchange.answer()));
     assertEquals(waiting.size(), fill(() -> get(15_000), 15_000).size());
+  }
+
+  @Test
+  void valuesCountUntilTheirPutsEndAlsoIfTheClientsAreGone() {
+    var waiting = fill(this::put, 500_000);
+    waiting.forEach(exchange -> exchange.gone = true);
+    assertEquals(ApiError.TOO_MANY_REQUESTS, put().answer());
+    node.replica.release();
+    waiting.forEach(RecordedExchange::runDue);
+    assertEquals(waiting.size(), fill(this::put, 500_000).size());
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.kelvin.api.rest;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.api.Exchange;
 import dev.kelvin.api.RequestHandler;
 import dev.kelvin.api.TtlWrites;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
@@ -27,6 +28,8 @@ import jakarta.ws.rs.core.Response;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Reads, writes and deletes a single key: {@code /v1/kv/{key}}. The key is the rest of the path,
@@ -192,9 +195,9 @@ public class KvResource {
   }
 
   private Uni<Response> put(HttpServerRequest http, PutRequest put, long ttl) {
-    return ResourceExchange.ask(
+    return write(
         http,
-        requests,
+        put,
         exchange -> {
           if (ttl == 0) {
             requests.put(put, put.toByteArray(), exchange);
@@ -209,9 +212,9 @@ public class KvResource {
       HttpServerRequest http, PutRequest put, long ttl, ConditionalWrite conditional) {
     // The lease's time to live in seconds, once the lease is granted.
     var granted = new AtomicLong();
-    return ResourceExchange.ask(
+    return write(
         http,
-        requests,
+        put,
         exchange -> {
           if (ttl == 0) {
             conditional.send(RequestOp.newBuilder().setRequestPut(put), requests, exchange);
@@ -232,6 +235,15 @@ public class KvResource {
               ? written(done.getHeader().getRevision(), granted.get())
               : failed(current(done));
         });
+  }
+
+  private Uni<Response> write(
+      HttpServerRequest http,
+      PutRequest put,
+      Consumer<Exchange> request,
+      Function<Outcome, Response> response) {
+    return ResourceExchange.ask(
+        http, requests, exchange -> requests.hold(put, exchange, request), response);
   }
 
   /** Refuses a body that is not the value itself, because the node would store it unchanged. */

@@ -4,6 +4,7 @@ import static dev.kelvin.replica.SimulatedMember.LEADER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.error.ApiError;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.PeerMessage.Forward;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
@@ -17,9 +18,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Responses that nobody waits for would take memory that no budget limits. */
-class AbandonedProposalTest {
+/** A write is applied, whether or not its response can be delivered. */
+class UnwantedResponseTest {
+  private static final Outcome TOO_LONG = new Outcome.Failed(ApiError.ANSWER_TOO_LONG);
+
+  /** Has no memory for more than a revision. */
   private record Client(boolean abandoned, List<Object> answers) implements Replica.Completion {
+    @Override
+    public Outcome charge(Outcome outcome) {
+      return TOO_LONG;
+    }
+
     @Override
     public void done(Outcome outcome) {
       answers.add(outcome);
@@ -32,7 +41,7 @@ class AbandonedProposalTest {
   }
 
   @Test
-  void itIsAppliedWithoutAnOutcome() {
+  void noResponseIsKeptForAClientThatIsGoneOrHasNoMemory() {
     var log = new ArrayList<Entry>();
     var answers = new ArrayList<Object>();
     try (var follower = new SimulatedMember()) {
@@ -46,16 +55,21 @@ class AbandonedProposalTest {
                 }
               });
       replica.receive(append(List.of()));
-      var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build().toByteArray();
-      replica.propose(CommandKind.PUT, put, Runnable::run, new Client(true, answers));
-      replica.propose(CommandKind.PUT, put, Runnable::run, new Client(false, answers));
+      replica.propose(CommandKind.PUT, put(true), Runnable::run, new Client(true, answers));
+      replica.propose(CommandKind.PUT, put(true), Runnable::run, new Client(false, answers));
+      replica.propose(CommandKind.PUT, put(false), Runnable::run, new Client(false, answers));
       replica.raftStep();
       replica.receive(append(log));
       while (replica.raftStep() | replica.logStep() | replica.applyStep()) {
         continue;
       }
     }
-    assertEquals(List.of(Failure.TIMEOUT, new Outcome.PutDone(3)), answers);
+    assertEquals(List.of(Failure.TIMEOUT, TOO_LONG, new Outcome.PutDone(4)), answers);
+  }
+
+  private static byte[] put(boolean previous) {
+    var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).setPrevKv(previous);
+    return put.build().toByteArray();
   }
 
   /** Entries from the beginning of the log, all committed. */
