@@ -46,10 +46,10 @@ final class MeasuredResponse implements ForwardingExchange {
         : new Outcome.Failed(ApiError.ANSWER_TOO_LONG);
   }
 
-  /** A write can time out while its response is built. */
+  /** A write can time out while its response is built. After a full disk, it is built again. */
   private synchronized boolean take(long bytes) {
-    boolean taken = !answered && growth.take(bytes);
-    grownBytes += taken ? bytes : 0;
+    boolean taken = !answered && growth.take(bytes - grownBytes);
+    grownBytes = taken ? bytes : grownBytes;
     return taken;
   }
 

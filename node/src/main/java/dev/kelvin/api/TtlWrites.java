@@ -87,6 +87,12 @@ public final class TtlWrites {
       return exchange;
     }
 
+    /** The outcome is needed without the client, too: it tells whether to revoke the lease. */
+    @Override
+    public boolean gone() {
+      return false;
+    }
+
     @Override
     public void done(Outcome outcome) {
       if (outcome instanceof Outcome.Done(TxnResponse response) && !response.getSucceeded()) {

@@ -57,10 +57,12 @@ class MeasuredResponseTest {
   }
 
   @Test
-  void aWriteThatTimesOutWhileItsResponseIsBuiltKeepsNoMemory() {
+  void aResponseThatIsBuiltAgainCountsOnceAndNotAfterATimeout() {
     var growth = new MemoryBudget(BUDGET);
     var response = new MeasuredResponse(new RecordedExchange(false), 0, growth, PATIENCE);
-    assertSame(GROWN, response.charge(GROWN));
+    for (int attempt = 0; attempt < 3; attempt++) {
+      assertSame(GROWN, response.charge(GROWN));
+    }
     response.refuse(ApiError.TIMEOUT);
     response.charge(GROWN);
     assertEquals(0, growth.taken());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.etcdserverpb.TxnResponse;
 import dev.kelvin.store.Outcome;
 import java.time.Duration;
@@ -90,6 +91,18 @@ class TtlWritesTest {
     var failed = TxnResponse.newBuilder().setSucceeded(false).build();
     writes.write(60, exchange, (_, _, inner) -> inner.done(new Outcome.Done(failed)));
     assertEquals(new Outcome.Done(failed), exchange.answer());
+    exchange.runDue();
+    assertTrue(node.store.leases().isEmpty());
+  }
+
+  /** No transaction succeeds in the fake store. */
+  @Test
+  void aClientThatHasGoneLeavesNoLeaseEither() {
+    var exchange = new RecordedExchange(false);
+    exchange.gone = true;
+    var txn = TxnRequest.getDefaultInstance();
+    writes.write(60, exchange, (_, _, inner) -> requests.txn(txn, txn.toByteArray(), inner));
+    exchange.answer();
     exchange.runDue();
     assertTrue(node.store.leases().isEmpty());
   }
