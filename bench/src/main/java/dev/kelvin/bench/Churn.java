@@ -39,7 +39,7 @@ final class Churn {
       - **Queue:** the client adds a key, reads the first one and deletes it.
       - **Lock:** one transaction adds a key and reads the oldest, as clientv3's `Mutex` does. Then \
       the client deletes the key.
-      - **Page:** each request names another revision."""
+      - **Page:** each request names a random revision."""
           .formatted(WARM_UP.toSeconds(), CHANGES);
 
   private record Pattern(String title, Runnable cycle) {}
