@@ -172,11 +172,27 @@ final class Kubernetes {
     Runtime.getRuntime().addShutdownHook(new Thread(k3s::stop));
     try {
       var kubeconfig = kubeconfig(k3s);
-      ImageArchive.copyInto(new Shell(kubeconfig), k3s.getContainerId());
+      var shell = new Shell(kubeconfig);
+      confine(shell, k3s.getContainerId());
+      ImageArchive.copyInto(shell, k3s.getContainerId());
       return kubeconfig;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /**
+   * Keeps packets for K3s's services and pods in the cluster. A node has no rule for a service at
+   * the moment when it gets endpoints again, and no routes to other nodes' pods just after a start.
+   * Such packets would take the default route, where a proxy can answer in Kelvin's place.
+   */
+  static void confine(Shell shell, String container) {
+    shell.run(
+        """
+        docker exec %1$s iptables --wait -A FORWARD -d 10.43.0.0/16 -j REJECT &&
+        docker exec %1$s ip route add unreachable 10.42.0.0/16
+        """
+            .formatted(container));
   }
 
   /** A server of K3s, which may take its time to start. */

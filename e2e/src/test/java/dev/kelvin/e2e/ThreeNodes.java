@@ -102,6 +102,7 @@ final class ThreeNodes implements BeforeAllCallback, AfterAllCallback {
         () -> shell.attempt("kubectl get node " + name).exit(),
         exit -> exit == 0);
     awaitReady(name);
+    Kubernetes.confine(shell, containers.get(name));
     ImageArchive.copyInto(shell, containers.get(name));
   }
 
@@ -165,6 +166,7 @@ final class ThreeNodes implements BeforeAllCallback, AfterAllCallback {
   /** After it was killed. */
   void startAgain(String node) {
     kubernetes.shell().run("docker start " + containers.get(node));
+    Kubernetes.confine(kubernetes.shell(), containers.get(node));
   }
 
   /** Nothing comes in or goes out any more; what runs there goes on. */
