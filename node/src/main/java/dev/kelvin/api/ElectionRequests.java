@@ -70,6 +70,7 @@ public final class ElectionRequests {
     var leader = request.getLeader();
     claims.withLease(
         leader.getLease(),
+        request.getSerializedSize(),
         exchange,
         LockWaiters.refusal(exchange),
         lease ->

@@ -94,7 +94,8 @@ final class LockWaiter implements SharedLockKeys.Successor {
   }
 
   void begin() {
-    claims.withLease(terms.lease, exchange, this::fail, this::enter);
+    int keptBytes = terms.name.size() + terms.value.size();
+    claims.withLease(terms.lease, keptBytes, exchange, this::fail, this::enter);
   }
 
   private void enter(long named) {

@@ -77,19 +77,25 @@ public final class LockWaiters {
     return node.member().flatMap(member -> member.watches().open(sink));
   }
 
-  /** Passes on the given lease, or a new one if it is 0. */
-  void withLease(long lease, Exchange exchange, Consumer<ApiError> refused, LongConsumer next) {
+  /**
+   * Passes on the given lease, or a new one if it is 0.
+   *
+   * @param keptBytes memory that {@code next} keeps until it has run
+   */
+  void withLease(
+      long lease, int keptBytes, Exchange exchange, Consumer<ApiError> refused, LongConsumer next) {
     if (lease != 0) {
       next.accept(lease);
     } else {
-      leases.grant(
-          LeaseGrantRequest.newBuilder().setTTL(TTL).build(),
+      requests.hold(
+          keptBytes,
           new InnerExchange<>(
               exchange.executor(),
               exchange.caller(),
               LeaseGrantResponse.class,
               granted -> next.accept(granted.getID()),
-              refused));
+              refused),
+          held -> leases.grant(LeaseGrantRequest.newBuilder().setTTL(TTL).build(), held));
     }
   }
 

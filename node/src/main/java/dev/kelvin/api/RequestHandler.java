@@ -134,11 +134,11 @@ public final class RequestHandler {
   }
 
   /**
-   * Runs an action that answers a put, or refuses the put if there is no memory. For a server that
-   * keeps the value until then, beside the proposal, and also if the client is gone.
+   * Runs an action that answers a write, or refuses the write if there is no memory. For a server
+   * that keeps data until then, beside the proposal, and also if the client is gone.
    */
-  public void hold(PutRequest request, Exchange exchange, Consumer<Exchange> action) {
-    writes.hold(request, exchange, action);
+  public void hold(int keptBytes, Exchange exchange, Consumer<Exchange> action) {
+    writes.hold(keptBytes, exchange, action);
   }
 
   public void range(RangeRequest request, Exchange exchange) {

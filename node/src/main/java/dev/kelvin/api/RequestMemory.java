@@ -52,7 +52,12 @@ final class RequestMemory {
 
   /** Runs an action that answers the request, or refuses the request if there is no memory. */
   void hold(MessageLite request, Exchange exchange, Consumer<Exchange> action) {
-    int bytes = size(request);
+    hold(size(request), exchange, action);
+  }
+
+  /** The same for a request of which only some bytes are kept. */
+  void hold(int keptBytes, Exchange exchange, Consumer<Exchange> action) {
+    int bytes = Math.min(keptBytes, MAX_BYTES);
     if (bytes <= FREE_BYTES) {
       action.accept(exchange);
     } else if (budget.take(bytes)) {

@@ -8,13 +8,19 @@ import com.google.protobuf.ByteString;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
+import dev.kelvin.proto.etcdserverpb.ResponseHeader;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import dev.kelvin.proto.v3electionpb.CampaignRequest;
+import dev.kelvin.proto.v3electionpb.LeaderKey;
+import dev.kelvin.proto.v3electionpb.ProclaimRequest;
 import dev.kelvin.replica.Replica;
+import dev.kelvin.replica.Replica.Failure;
 import dev.kelvin.store.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -68,7 +74,8 @@ class RequestMemoryTest {
             .setValue(ByteString.copyFrom(new byte[500_000]))
             .build();
     var exchange = new RecordedExchange(false);
-    requests.hold(put, exchange, held -> requests.put(put, put.toByteArray(), held));
+    requests.hold(
+        put.getSerializedSize(), exchange, held -> requests.put(put, put.toByteArray(), held));
     return exchange;
   }
 
@@ -83,6 +90,37 @@ class RequestMemoryTest {
     }
     assertEquals(ApiError.TOO_MANY_REQUESTS, next.answer());
     return waiting;
+  }
+
+  @Test
+  void valuesOfElectionsCountWhileTheyWaitForANewLease() {
+    var leases = new LeaseRequests(node, requests, Duration.ofSeconds(1));
+    var waiters = new LockWaiters(node, requests, leases, _ -> ResponseHeader.getDefaultInstance());
+    var elections = new ElectionRequests(waiters, requests);
+    var value = ByteString.copyFrom(new byte[500_000]);
+    var campaign = CampaignRequest.newBuilder().setValue(value).build();
+    var proclaim =
+        ProclaimRequest.newBuilder()
+            .setLeader(LeaderKey.getDefaultInstance())
+            .setValue(value)
+            .build();
+    node.replica.failure = Failure.TIMEOUT;
+    for (var call :
+        List.<Consumer<Exchange>>of(
+            exchange -> elections.campaign(campaign, exchange),
+            exchange -> elections.proclaim(proclaim, exchange))) {
+      var waiting =
+          fill(
+              () -> {
+                var exchange = new RecordedExchange(false);
+                call.accept(exchange);
+                return exchange;
+              },
+              value.size());
+      assertEquals(BUDGET / value.size(), waiting.size());
+      node.replica.release();
+      waiting.forEach(RecordedExchange::answer);
+    }
   }
 
   @Test

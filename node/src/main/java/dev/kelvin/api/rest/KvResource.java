@@ -243,7 +243,10 @@ public class KvResource {
       Consumer<Exchange> request,
       Function<Outcome, Response> response) {
     return ResourceExchange.ask(
-        http, requests, exchange -> requests.hold(put, exchange, request), response);
+        http,
+        requests,
+        exchange -> requests.hold(put.getSerializedSize(), exchange, request),
+        response);
   }
 
   /** Refuses a body that is not the value itself, because the node would store it unchanged. */
