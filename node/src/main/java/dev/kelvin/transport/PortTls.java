@@ -33,7 +33,7 @@ public final class PortTls implements AutoCloseable {
       RelayMark relayMark) {
     this.settings = settings;
     this.files = files;
-    handshakes = settings == null ? null : TlsEntry.handshakes(settings.clients().sameAddress());
+    handshakes = settings == null ? null : HandshakeSteps.threads(settings.clients().sameAddress());
     this.mistakes = mistakes;
     this.relayMark = relayMark;
   }

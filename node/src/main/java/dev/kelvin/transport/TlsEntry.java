@@ -9,28 +9,26 @@ import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /**
  * Stands before all other handlers of a connection until it is clear whether the client speaks TLS.
  * If it does, a handler that decrypts takes this one's place. A client that is not admitted is
- * disconnected after ten seconds at the latest, the standard limit of that handler.
+ * disconnected.
  */
 final class TlsEntry extends ChannelInboundHandlerAdapter {
   /** The first byte of a client that speaks TLS. No other protocol of a node begins with it. */
   private static final byte HANDSHAKE = 0x16;
 
-  private static final int LOOKUP_THREADS = 16;
+  /** Time that a client may take for its part of the handshake. */
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private final SslContext tls;
   private final boolean optional;
@@ -45,7 +43,7 @@ final class TlsEntry extends ChannelInboundHandlerAdapter {
    * @param optional whether clients may do without TLS
    * @param next the handler that takes this one's place when the client is admitted; null if all
    *     others are there already
-   * @param handshakes computes for the handshake
+   * @param handshakes from {@link HandshakeSteps#threads}
    * @param mistakes is told of clients that are not admitted, and why
    */
   TlsEntry(
@@ -61,28 +59,6 @@ final class TlsEntry extends ChannelInboundHandlerAdapter {
     this.mistakes = mistakes;
   }
 
-  /**
-   * Makes an executor for handshakes. Each one takes milliseconds, for which it must not hold up an
-   * event loop. The threads end when they have nothing to do.
-   *
-   * @param lookups whether handshakes may wait for DNS. There are more threads then, so that a
-   *     client whose name cannot be found does not hold up the others.
-   */
-  static Executor handshakes(boolean lookups) {
-    int threads =
-        lookups ? LOOKUP_THREADS : Math.min(2, Runtime.getRuntime().availableProcessors());
-    var executor =
-        new ThreadPoolExecutor(
-            threads,
-            threads,
-            10,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            Thread.ofPlatform().name("tls-", 1).daemon().factory());
-    executor.allowCoreThreadTimeOut(true);
-    return executor;
-  }
-
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
     if (!optional) {
@@ -91,12 +67,25 @@ final class TlsEntry extends ChannelInboundHandlerAdapter {
   }
 
   private SslHandler decrypt(ChannelHandlerContext context) {
+    var steps =
+        new HandshakeSteps(
+            handshakes,
+            context.channel(),
+            PATIENCE,
+            () -> {
+              mistakes.accept(
+                  context.channel().remoteAddress(), "did not complete the TLS handshake");
+              context.close();
+            });
     // The check of a client's certificate can need its address.
     var handler =
         context.channel().remoteAddress() instanceof InetSocketAddress client
             ? tls.newHandler(
-                context.alloc(), client.getAddress().getHostAddress(), client.getPort(), handshakes)
-            : tls.newHandler(context.alloc(), handshakes);
+                context.alloc(), client.getAddress().getHostAddress(), client.getPort(), steps)
+            : tls.newHandler(context.alloc(), steps);
+    // The handler's own limit would count the time for which the steps wait.
+    handler.setHandshakeTimeoutMillis(0);
+    handler.handshakeFuture().addListener(_ -> steps.end());
     context.pipeline().addBefore(context.name(), null, handler);
     return handler;
   }
@@ -145,7 +134,6 @@ final class TlsEntry extends ChannelInboundHandlerAdapter {
           // Probes and load balancers connect and say nothing.
           case ClosedChannelException _ -> null;
           case NotSslRecordException _ -> "does not speak TLS, which this port requires";
-          case SslHandshakeTimeoutException _ -> "did not complete the TLS handshake";
           default -> "was refused: " + TlsFailure.reason(cause);
         };
     if (mistake != null) {

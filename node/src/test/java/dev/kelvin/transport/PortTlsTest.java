@@ -30,6 +30,8 @@ import dev.kelvin.tls.ClientTls;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,6 +137,22 @@ class PortTlsTest {
       var e = assertThrows(NoEndpointException.class, () -> put(plain, SHORT, Optional.empty()));
       assertTrue(e.getMessage().contains("does it need https://?"), e.getMessage());
       assertEquals("does not speak TLS, which this port requires", port.mistake());
+    }
+  }
+
+  @Test
+  void aSilentClientIsDisconnectedAndAnAdmittedOneIsNot() throws Exception {
+    try (var port = new Port(TestSettings.of(node));
+        var admitted =
+            ca.client().context().getSocketFactory().createSocket("127.0.0.1", port.number)) {
+      admitted.getOutputStream().write(HELLO);
+      try (var silent = new Socket("127.0.0.1", port.number)) {
+        silent.getInputStream().readAllBytes();
+      }
+      assertEquals("did not complete the TLS handshake", port.mistake());
+      admitted.setSoTimeout(200);
+      assertThrows(SocketTimeoutException.class, admitted.getInputStream()::readAllBytes);
+      assertTrue(port.mistakes.isEmpty(), port.mistakes::toString);
     }
   }
 
