@@ -32,7 +32,7 @@ final class LoginQueue {
     /** Returns whether it succeeded. */
     boolean run();
 
-    /** Whether {@link #run} takes only microseconds and succeeds. */
+    /** Whether {@link #run} takes only microseconds, and only repeats an earlier result. */
     default boolean isQuick() {
       return false;
     }

@@ -22,6 +22,9 @@ import javax.crypto.spec.SecretKeySpec;
  * <p>After a right password, this object remembers a fast hash of it, with a key that exists only
  * in this process. So the next logins of the same user take microseconds. A user whose password
  * somebody guesses does not have this advantage, because the guesses would have it, too.
+ *
+ * <p>It also remembers the last wrong password of a user. Many clients that repeat an old one then
+ * take one turn in the queue together. A repetition tells nobody anything new.
  */
 final class Passwords {
   /** Bcrypt uses no more bytes of a password. */
@@ -43,7 +46,8 @@ final class Passwords {
   private final int cost;
   private final LoginQueue queue;
   private final SecretKeySpec key;
-  private final RecentMap<String, byte[]> remembered = new RecentMap<>(REMEMBERED);
+  private final RecentMap<String, byte[]> lastRight = new RecentMap<>(REMEMBERED);
+  private final RecentMap<String, byte[]> lastWrong = new RecentMap<>(REMEMBERED);
 
   /**
    * @param cost as in etcd's {@code --bcrypt-cost}
@@ -78,7 +82,7 @@ final class Passwords {
       return;
     }
     var fast = fastHash(hash, bytes);
-    if (queue.isClear(user) && isRemembered(user, fast)) {
+    if (queue.isClear(user) && matches(lastRight.get(user), fast)) {
       then.accept(null);
       return;
     }
@@ -88,17 +92,17 @@ final class Passwords {
             new LoginQueue.Task() {
               @Override
               public boolean run() {
-                boolean right = isRemembered(user, fast) || isRight(hash, bytes);
-                if (right) {
-                  remembered.put(user, fast);
-                }
+                boolean right =
+                    matches(lastRight.get(user), fast)
+                        || !matches(lastWrong.get(user), fast) && isRight(hash, bytes);
+                (right ? lastRight : lastWrong).put(user, fast);
                 then.accept(right ? null : ApiError.WRONG_PASSWORD);
                 return right;
               }
 
               @Override
               public boolean isQuick() {
-                return isRemembered(user, fast);
+                return matches(lastRight.get(user), fast) || matches(lastWrong.get(user), fast);
               }
 
               @Override
@@ -116,8 +120,7 @@ final class Passwords {
     }
   }
 
-  private boolean isRemembered(String user, byte[] fast) {
-    var known = remembered.get(user);
+  private static boolean matches(byte[] known, byte[] fast) {
     return known != null && MessageDigest.isEqual(known, fast);
   }
 

@@ -162,6 +162,17 @@ class AuthenticatorTest {
   }
 
   @Test
+  void clientsWithAnOldPasswordDoNotHoldUpThoseWithTheNewOne() throws Exception {
+    var stale = Stream.generate(() -> login("root", "old")).limit(1000).toList();
+    assertTrue(result("root", "secret") instanceof Caller.LoggedIn);
+    for (var login : stale) {
+      assertEquals(ApiError.WRONG_PASSWORD, login.await());
+    }
+    state = Users.after(state, Users.changePassword("root", hash("old")));
+    assertTrue(result("root", "old") instanceof Caller.LoggedIn);
+  }
+
+  @Test
   void aTokenDoesNotWaitForThePasswordsOfOthers() throws Exception {
     var user = (Caller.LoggedIn) result("root", "secret");
     for (int i = 0; i < 5_000; i++) {
