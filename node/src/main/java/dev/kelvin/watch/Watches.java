@@ -4,6 +4,7 @@ import dev.kelvin.store.Change;
 import dev.kelvin.store.ChangeListener;
 import dev.kelvin.store.Reader;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -53,6 +54,13 @@ public final class Watches implements ChangeListener, AutoCloseable {
 
   /** The sinks of all synced watches have the events up to this revision. */
   private long delivered;
+
+  /**
+   * Whether the scan for lagging watches begins at the one that is furthest behind, and not at the
+   * one that has waited longest. It gathers the others as it reaches them. Otherwise watches that
+   * are far apart would each read the store to its end.
+   */
+  private boolean rearsTurn;
 
   private long openedStreams;
   private volatile int count;
@@ -168,16 +176,18 @@ public final class Watches implements ChangeListener, AutoCloseable {
   public boolean catchUp() {
     var group = new ArrayList<Watcher>();
     synchronized (lock) {
-      for (var watcher : lagging) {
-        // The first one has waited longest. Others join if they are not behind it.
-        if (watcher.stream.takes(watcher)
-            && (group.isEmpty() || group.getFirst().reaches(watcher.next, watcher.sub))) {
+      var ready = lagging.stream().filter(watcher -> watcher.stream.takes(watcher)).toList();
+      if (ready.isEmpty()) {
+        return false;
+      }
+      rearsTurn = !rearsTurn;
+      var first = rearsTurn ? Collections.min(ready, Watcher.BY_POSITION) : ready.getFirst();
+      group.add(first);
+      for (var watcher : ready) {
+        if (watcher != first && first.reaches(watcher.next, watcher.sub)) {
           group.add(watcher);
         }
       }
-    }
-    if (group.isEmpty()) {
-      return false;
     }
     new CatchUp(this, reader, group).run();
     return true;

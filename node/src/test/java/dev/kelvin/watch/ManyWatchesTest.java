@@ -56,6 +56,25 @@ class ManyWatchesTest extends WatchFixture {
     }
   }
 
+  @Test
+  void watchesThatResumeFarApartShareTheirScans() {
+    var limits = new WatchLimits(1 << 20, 256 << 10, VALUE_BYTES, 1 << 20, 1L << 30, 1 << 30);
+    int revisions = 200;
+    deleteAtOnce(revisions);
+    feed.run(Feed.put("quiet", ""));
+    try (var watches = new Watches(counting(store), limits)) {
+      var clients = new ArrayList<Client>();
+      for (long start = revisions; start > 0; start -= 4) {
+        clients.add(new Client(watches));
+        clients.getLast().watch(Feed.bytes("quiet"), start);
+      }
+      while (watches.catchUp()) {
+        assertTrue(walks.get() < 3 * revisions, "too many scans");
+      }
+      clients.forEach(client -> assertEquals(List.of("quiet"), keys(client.events)));
+    }
+  }
+
   /** Returns everything that the store has changed. */
   private List<Change> changes() {
     var changes = new ArrayList<Change>();
