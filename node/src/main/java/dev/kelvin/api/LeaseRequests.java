@@ -21,6 +21,8 @@ import dev.kelvin.store.Reader;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /**
  * Handles lease requests. Chooses lease IDs and applies the limits for a TTL before a request
@@ -33,6 +35,9 @@ public final class LeaseRequests {
 
   /** The most bytes that one lease takes in the response that lists all leases. */
   private static final long LEASE_LENGTH = 13;
+
+  /** The outcome for {@link #passing}. */
+  private static final Outcome PASSED = new Outcome.Done(LeaseLeasesResponse.getDefaultInstance());
 
   private final Node node;
   private final RequestHandler requests;
@@ -169,26 +174,39 @@ public final class LeaseRequests {
   }
 
   /**
-   * Runs an action if the client may renew a lease. As in etcd, it must have the right to write all
-   * keys of the lease.
+   * Checks whether the client may renew leases. As in etcd, it must have the right to write all
+   * keys of a lease.
+   *
+   * @param renew gets the leases before the first that the client may not renew. If there is such a
+   *     lease, the exchange is then refused.
    */
-  public void renewal(LeaseKeepAliveRequest request, Exchange exchange, Runnable action) {
+  public void renewals(List<Long> leases, Exchange exchange, Consumer<List<Long>> renew) {
     requests.require(
-        request,
+        LeaseKeepAliveRequest.getDefaultInstance(),
         exchange,
         () -> {
           var rights = requests.access().rights(exchange.caller());
           if (rights.writable() == KeyRanges.ALL) {
-            action.run();
-          } else {
-            var lease = List.of(request.getID());
-            // The lease would end if the reads of others kept it from being renewed.
-            requests
-                .store()
-                .alwaysInPool(
-                    passing(exchange, action),
-                    reader -> check(lease, rights.writable(), rights.denial(), reader));
+            renew.accept(leases);
+            return;
           }
+          var allowed = new AtomicInteger();
+          Runnable checked =
+              () -> {
+                renew.accept(leases.subList(0, allowed.get()));
+                if (allowed.get() < leases.size()) {
+                  exchange.refuse(rights.denial());
+                }
+              };
+          // A lease would end if the reads of others kept it from being renewed.
+          requests
+              .store()
+              .alwaysInPool(
+                  passing(exchange, checked),
+                  reader -> {
+                    allowed.set(reader.leasesWithin(leases, rights.writable()));
+                    return PASSED;
+                  });
         });
   }
 
@@ -208,7 +226,9 @@ public final class LeaseRequests {
                     passing(exchange, () -> reserveList(exchange)),
                     reader -> {
                       var leases = reader.leases().stream().map(Lease::id).toList();
-                      return check(leases, rights.readable(), rights.denial(), reader);
+                      return reader.leasesWithin(leases, rights.readable()) == leases.size()
+                          ? PASSED
+                          : new Outcome.Failed(rights.denial());
                     });
           }
         });
@@ -222,13 +242,6 @@ public final class LeaseRequests {
         LeaseLeasesResponse.class,
         _ -> action.run(),
         exchange::refuse);
-  }
-
-  /** Checks on a thread of the pool whether leases have only keys that the client may use. */
-  private static Outcome check(List<Long> leases, KeyRanges keys, ApiError denial, Reader reader) {
-    return leases.stream().allMatch(lease -> reader.areLeaseKeysWithin(lease, keys))
-        ? new Outcome.Done(LeaseLeasesResponse.getDefaultInstance())
-        : new Outcome.Failed(denial);
   }
 
   private void reserveList(Exchange exchange) {

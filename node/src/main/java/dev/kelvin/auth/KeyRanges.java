@@ -17,7 +17,7 @@ public final class KeyRanges {
   /** Contains no key. */
   public static final KeyRanges NONE = new KeyRanges(List.of());
 
-  /** Contains every key. */
+  /** Contains every key. No other object does. */
   public static final KeyRanges ALL = new KeyRanges(List.of(new Range(new byte[0], null)));
 
   /**
@@ -65,7 +65,8 @@ public final class KeyRanges {
         merged.set(merged.size() - 1, new Range(last.start, range.end));
       }
     }
-    return new KeyRanges(merged);
+    var keys = new KeyRanges(merged);
+    return keys.contains(ByteString.EMPTY, ByteString.copyFrom(ZERO)) ? ALL : keys;
   }
 
   /** Whether an end, which may be null, is before a key. */

@@ -90,7 +90,7 @@ final class LeaseRows {
     return new GapScan(source, RowFormat.attached(id), end, true);
   }
 
-  /** Like {@link Reader#areLeaseKeysWithin}, for this state. */
+  /** Returns whether a set contains the keys of a lease. */
   boolean areWithin(long id, KeyRanges ranges) {
     if (meta.indexed()) {
       return areWithin(id, ranges, _ -> false);
@@ -106,16 +106,22 @@ final class LeaseRows {
   }
 
   /**
-   * Returns whether a set contains the keys of a lease. Reads only one row for each range of the
-   * set.
+   * The same by the rows alone. Reads at most two rows for each range of the set.
    *
    * @param ignored tells the keys that do not count
    */
   boolean areWithin(long id, KeyRanges ranges, Predicate<ByteString> ignored) {
     try (var rows = attached(id)) {
+      // The end of the range that has the last key. A step often reaches it, and a seek takes
+      // longer.
+      byte[] rangeEnd = null;
       while (rows.next()) {
         if (source.retired()) {
           throw new StreamedRange.GoneException();
+        }
+        if (rangeEnd != null && RowFormat.isBefore(rows.row(), rangeEnd)) {
+          rows.skipTo(rangeEnd);
+          continue;
         }
         var key = RowFormat.attachedKey(rows.row());
         if (ignored.test(key)) {
@@ -128,7 +134,7 @@ final class LeaseRows {
         if (end == null) {
           break;
         }
-        rows.skipTo(RowFormat.attached(id, end));
+        rangeEnd = RowFormat.attached(id, end);
       }
       return true;
     }

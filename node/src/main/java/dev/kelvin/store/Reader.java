@@ -137,8 +137,11 @@ public interface Reader {
   /** Returns all users and roles. Reads only memory. */
   AuthState auth();
 
-  /** Returns whether a set contains all keys of a lease. This holds if there is no such lease. */
-  boolean areLeaseKeysWithin(long id, KeyRanges keys);
+  /**
+   * Returns the number of leases before the first that has a key outside of a set. A lease that
+   * does not exist has no keys.
+   */
+  int leasesWithin(List<Long> ids, KeyRanges keys);
 
   /**
    * Returns a lease with its keys.

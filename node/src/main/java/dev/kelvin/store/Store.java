@@ -246,11 +246,12 @@ public final class Store implements StateMachine, Reader {
   }
 
   @Override
-  public boolean areLeaseKeysWithin(long id, KeyRanges keys) {
+  public int leasesWithin(List<Long> ids, KeyRanges keys) {
     return use(
         state -> {
           try (var source = DatabaseSource.snapshot(state.database())) {
-            return new LeaseRows(source).areWithin(id, keys);
+            var rows = new LeaseRows(source);
+            return (int) ids.stream().takeWhile(id -> rows.areWithin(id, keys)).count();
           }
         });
   }

@@ -278,8 +278,12 @@ public final class FakeStore implements Reader {
   }
 
   @Override
-  public boolean areLeaseKeysWithin(long id, KeyRanges keys) {
-    return leaseKeys.getOrDefault(id, List.of()).stream().allMatch(keys::contains);
+  public int leasesWithin(List<Long> ids, KeyRanges keys) {
+    return (int)
+        ids.stream()
+            .takeWhile(
+                id -> leaseKeys.getOrDefault(id, List.of()).stream().allMatch(keys::contains))
+            .count();
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.kelvin.auth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -50,6 +51,7 @@ class KeyRangesTest {
     assertNull(ranges.endAfter(bytes("x")));
     assertTrue(KeyRanges.ALL.contains(OPEN, OPEN));
     assertTrue(KeyRanges.ALL.contains(bytes(""), OPEN));
+    assertSame(KeyRanges.ALL, ranges("\0", "x", "x", "\0"));
     assertFalse(KeyRanges.NONE.contains(bytes("x")));
   }
 

@@ -129,8 +129,8 @@ class LargeCommandTest {
     whenChanged(
         (_, _) -> {
           keys.add(store.leaseKeys(7).keys());
-          within.add(store.areLeaseKeysWithin(7, readable("k", "l")));
-          within.add(store.areLeaseKeysWithin(7, readable("m", "n")));
+          within.add(store.leasesWithin(List.of(7L), readable("k", "l")) == 1);
+          within.add(store.leasesWithin(List.of(7L), readable("m", "n")) == 1);
         });
     feed.run(
         TxnRequest.newBuilder()
@@ -156,7 +156,7 @@ class LargeCommandTest {
     whenChanged(
         (_, _) -> {
           long before = threads.getCurrentThreadAllocatedBytes();
-          assertTrue(store.areLeaseKeysWithin(7, ranges));
+          assertEquals(1, store.leasesWithin(List.of(7L), ranges));
           allocated.set(threads.getCurrentThreadAllocatedBytes() - before);
         });
     feed.run(delete("k", "l"));

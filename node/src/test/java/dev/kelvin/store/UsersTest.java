@@ -255,7 +255,7 @@ class UsersTest {
               Users.ENABLE);
       var readable = auth.readable(Users.client(auth, "u"));
       boolean expected = store.leaseKeys(LEASE).keys().stream().allMatch(readable::contains);
-      assertEquals(expected, store.areLeaseKeysWithin(LEASE, readable));
+      assertEquals(expected ? 1 : 0, store.leasesWithin(List.of(LEASE), readable));
       within += expected ? 1 : 0;
     }
     assertTrue(within > 10 && within < 290, "both happened: " + within);

@@ -13,6 +13,8 @@ import dev.kelvin.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kelvin.runtime.Node;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executor;
 
 /** One stream of lease renewals. Several are processed at a time, and answered in order. */
@@ -28,6 +30,13 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
   private final Access access;
   private final ResponseEncoder answers;
   private final SendQueue outbox;
+
+  /** The leases that wait for the next check of the client's rights. */
+  private final List<Long> unchecked = new ArrayList<>();
+
+  /** Whether a check is in progress, or has failed. */
+  private boolean checking;
+
   private Caller caller;
   private Runnable closed;
   private int underWay;
@@ -66,23 +75,42 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
   public void onMessage(byte[] message) {
     underWay++;
     try {
-      check(LeaseKeepAliveRequest.parseFrom(message));
+      unchecked.add(LeaseKeepAliveRequest.parseFrom(message).getID());
     } catch (InvalidProtocolBufferException e) {
       end(ApiError.UNREADABLE);
-    }
-  }
-
-  /** The next request has to wait for the check, so that renewals stay in order. */
-  private void check(LeaseKeepAliveRequest request) {
-    if (!access.isOn()) {
-      renew(request.getID());
       return;
     }
+    check();
+    pausing = true;
+    goOn();
+  }
+
+  /**
+   * One check is in progress at a time, so that renewals stay in order. It can wait behind reads,
+   * so the next one takes all leases that have arrived meanwhile.
+   */
+  private void check() {
+    if (checking || unchecked.isEmpty()) {
+      return;
+    }
+    var batch = List.copyOf(unchecked);
+    unchecked.clear();
+    if (!access.isOn()) {
+      batch.forEach(this::renew);
+      return;
+    }
+    checking = true;
     caller = access.ofStream(caller);
-    leases.renewal(
-        request,
+    leases.renewals(
+        batch,
         new InnerExchange<>(executor, caller, LeaseKeepAliveResponse.class, _ -> {}, this::end),
-        () -> renew(request.getID()));
+        allowed -> {
+          allowed.forEach(this::renew);
+          if (allowed.size() == batch.size()) {
+            checking = false;
+            check();
+          }
+        });
   }
 
   private void renew(long lease) {
@@ -114,8 +142,6 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
             answered();
           }
         });
-    pausing = true;
-    goOn();
   }
 
   private void answered() {

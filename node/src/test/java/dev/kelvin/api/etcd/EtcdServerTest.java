@@ -2,6 +2,7 @@ package dev.kelvin.api.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
@@ -18,6 +19,7 @@ import dev.kelvin.proto.etcdserverpb.AuthenticateRequest;
 import dev.kelvin.proto.etcdserverpb.KVGrpc;
 import dev.kelvin.proto.etcdserverpb.LeaseGrpc;
 import dev.kelvin.proto.etcdserverpb.LeaseKeepAliveRequest;
+import dev.kelvin.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kelvin.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.SnapshotRequest;
@@ -44,7 +46,9 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -167,6 +171,47 @@ class EtcdServerTest {
       assertEquals(Status.Code.UNAVAILABLE, status.getCode(), status::toString);
       assertEquals("etcdserver: request timed out", status.getDescription());
     }
+  }
+
+  @Test
+  void theRenewalsOfAUserWaitForOtherReadsTogether() throws Exception {
+    var hash = BCrypt.withDefaults().hashToString(4, "secret".toCharArray());
+    node.store.auth = Users.after(Users.rootAndAnn(), Users.changePassword("ann", hash));
+    var login = AuthenticateRequest.newBuilder().setName("ann").setPassword("secret").build();
+    var headers = new Metadata();
+    headers.put(TOKEN, AuthGrpc.newBlockingStub(channel).authenticate(login).getToken());
+    var renewed = new LinkedBlockingQueue<Long>();
+    var call = channel.newCall(LeaseGrpc.getLeaseKeepAliveMethod(), CallOptions.DEFAULT);
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onMessage(LeaseKeepAliveResponse response) {
+            renewed.add(response.getID());
+          }
+        },
+        headers);
+    int leases = 500;
+    call.request(leases);
+    // One check for each lease would take 50 s behind these reads.
+    var reads =
+        new Runnable() {
+          @Override
+          public void run() {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+            pool.offer(this);
+          }
+        };
+    pool.offer(reads);
+    for (long id = 1; id <= leases; id++) {
+      call.sendMessage(LeaseKeepAliveRequest.newBuilder().setID(id).build());
+    }
+    assertTimeoutPreemptively(
+        Duration.ofSeconds(PATIENCE_SECONDS),
+        () -> {
+          for (long id = 1; id <= leases; id++) {
+            assertEquals(id, renewed.take());
+          }
+        });
   }
 
   @Test
