@@ -189,7 +189,7 @@ final class Kubernetes {
   static void confine(Shell shell, String container) {
     shell.run(
         """
-        docker exec %1$s iptables --wait -A FORWARD -d 10.43.0.0/16 -j REJECT &&
+        docker exec %1$s iptables --wait -I FORWARD -d 10.43.0.0/16 -j REJECT &&
         docker exec %1$s ip route add unreachable 10.42.0.0/16
         """
             .formatted(container));

@@ -180,7 +180,7 @@ public final class LeaseRequests {
    * @param renew gets the leases before the first that the client may not renew. If there is such a
    *     lease, the exchange is then refused.
    */
-  public void renewals(List<Long> leases, Exchange exchange, Consumer<List<Long>> renew) {
+  public void checkRenewals(List<Long> leases, Exchange exchange, Consumer<List<Long>> renew) {
     requests.require(
         LeaseKeepAliveRequest.getDefaultInstance(),
         exchange,

@@ -23,8 +23,8 @@ import javax.crypto.spec.SecretKeySpec;
  * in this process. So the next logins of the same user take microseconds. A user whose password
  * somebody guesses does not have this advantage, because the guesses would have it, too.
  *
- * <p>It also remembers the last wrong password of a user. Many clients that repeat an old one then
- * take one turn in the queue together. A repetition tells nobody anything new.
+ * <p>It also remembers recent wrong passwords. Many clients that repeat an old one then take one
+ * turn in the queue together. A repetition tells nothing new about the right password.
  */
 final class Passwords {
   /** Bcrypt uses no more bytes of a password. */
@@ -35,7 +35,7 @@ final class Passwords {
   private static final BCrypt.Verifyer VERIFYER =
       BCrypt.verifyer(BCrypt.Version.VERSION_2A, LongPasswordStrategies.none());
 
-  /** Number of users whose password is remembered. */
+  /** Number of right passwords that are remembered, and of wrong ones. */
   private static final int REMEMBERED = 16_384;
 
   /** No user has an empty name. So the tasks that are for nobody use it. */
@@ -46,8 +46,10 @@ final class Passwords {
   private final int cost;
   private final LoginQueue queue;
   private final SecretKeySpec key;
-  private final RecentMap<String, byte[]> lastRight = new RecentMap<>(REMEMBERED);
-  private final RecentMap<String, byte[]> lastWrong = new RecentMap<>(REMEMBERED);
+  private final RecentMap<String, byte[]> remembered = new RecentMap<>(REMEMBERED);
+
+  /** The fast hashes of wrong passwords. */
+  private final RecentMap<ByteString, Boolean> wrong = new RecentMap<>(REMEMBERED);
 
   /**
    * @param cost as in etcd's {@code --bcrypt-cost}
@@ -81,8 +83,8 @@ final class Passwords {
       then.accept(ApiError.WRONG_PASSWORD);
       return;
     }
-    var fast = fastHash(hash, bytes);
-    if (queue.isClear(user) && matches(lastRight.get(user), fast)) {
+    var fast = fastHash(user, hash, bytes);
+    if (queue.isClear(user) && isRemembered(user, fast)) {
       then.accept(null);
       return;
     }
@@ -93,16 +95,19 @@ final class Passwords {
               @Override
               public boolean run() {
                 boolean right =
-                    matches(lastRight.get(user), fast)
-                        || !matches(lastWrong.get(user), fast) && isRight(hash, bytes);
-                (right ? lastRight : lastWrong).put(user, fast);
+                    isRemembered(user, fast) || !isKnownWrong(fast) && isRight(hash, bytes);
+                if (right) {
+                  remembered.put(user, fast);
+                } else {
+                  wrong.put(ByteString.copyFrom(fast), true);
+                }
                 then.accept(right ? null : ApiError.WRONG_PASSWORD);
                 return right;
               }
 
               @Override
               public boolean isQuick() {
-                return matches(lastRight.get(user), fast) || matches(lastWrong.get(user), fast);
+                return isRemembered(user, fast) || isKnownWrong(fast);
               }
 
               @Override
@@ -120,14 +125,21 @@ final class Passwords {
     }
   }
 
-  private static boolean matches(byte[] known, byte[] fast) {
+  private boolean isKnownWrong(byte[] fast) {
+    return wrong.get(ByteString.copyFrom(fast)) != null;
+  }
+
+  private boolean isRemembered(String user, byte[] fast) {
+    var known = remembered.get(user);
     return known != null && MessageDigest.isEqual(known, fast);
   }
 
-  private byte[] fastHash(ByteString hash, byte[] password) {
+  /** Depends on the name, so that the time of a refusal does not tell which users exist. */
+  private byte[] fastHash(String user, ByteString hash, byte[] password) {
     try {
       var mac = Mac.getInstance(ALGORITHM);
       mac.init(key);
+      mac.update(mac.doFinal(user.getBytes(StandardCharsets.UTF_8)));
       mac.update(hash.asReadOnlyByteBuffer());
       return mac.doFinal(password);
     } catch (GeneralSecurityException e) {

@@ -45,6 +45,7 @@ final class HandshakeSteps implements Executor {
   /** Number of steps that wait or run. */
   private final AtomicInteger steps = new AtomicInteger();
 
+  private volatile boolean started;
   private Future<?> timer;
   private boolean over;
 
@@ -83,7 +84,7 @@ final class HandshakeSteps implements Executor {
     return executor;
   }
 
-  /** A step after the handshake, such as for new keys, waits behind all others. */
+  /** A step after the handshake, such as for new keys, waits like a new handshake. */
   @Override
   public void execute(Runnable work) {
     long now = System.nanoTime();
@@ -92,12 +93,18 @@ final class HandshakeSteps implements Executor {
         new Step(
             over ? now : beginNanos,
             () -> {
+              started = true;
               if (channel.isOpen()) {
                 work.run();
               }
               deadlineNanos.addAndGet(System.nanoTime() - now);
               steps.decrementAndGet();
             }));
+  }
+
+  /** Whether a thread has taken the first step. Later ones hardly have to wait. */
+  boolean started() {
+    return started;
   }
 
   private void checkAfter(long nanos) {

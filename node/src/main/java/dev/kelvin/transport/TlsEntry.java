@@ -30,6 +30,9 @@ final class TlsEntry extends ChannelInboundHandlerAdapter {
   /** Time that a client may take for its part of the handshake. */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
+  /** The most that a client may send before the node has answered. A greeting is far shorter. */
+  private static final int MAX_GREETING_BYTES = 64 << 10;
+
   private final SslContext tls;
   private final boolean optional;
   private final ChannelHandler next;
@@ -67,16 +70,7 @@ final class TlsEntry extends ChannelInboundHandlerAdapter {
   }
 
   private SslHandler decrypt(ChannelHandlerContext context) {
-    var steps =
-        new HandshakeSteps(
-            handshakes,
-            context.channel(),
-            PATIENCE,
-            () -> {
-              mistakes.accept(
-                  context.channel().remoteAddress(), "did not complete the TLS handshake");
-              context.close();
-            });
+    var steps = new HandshakeSteps(handshakes, context.channel(), PATIENCE, () -> giveUp(context));
     // The check of a client's certificate can need its address.
     var handler =
         context.channel().remoteAddress() instanceof InetSocketAddress client
@@ -86,8 +80,28 @@ final class TlsEntry extends ChannelInboundHandlerAdapter {
     // The handler's own limit would count the time for which the steps wait.
     handler.setHandshakeTimeoutMillis(0);
     handler.handshakeFuture().addListener(_ -> steps.end());
+    // The handler keeps all that arrives while a step waits.
+    handler.setCumulator(
+        (allocator, kept, more) -> {
+          if (steps.started() || kept.readableBytes() <= MAX_GREETING_BYTES) {
+            return SslHandler.MERGE_CUMULATOR.cumulate(allocator, kept, more);
+          }
+          more.release();
+          context.executor().execute(() -> giveUp(context));
+          return kept;
+        });
     context.pipeline().addBefore(context.name(), null, handler);
     return handler;
+  }
+
+  /**
+   * Closes the connection past the handler that decrypts, which would first try to send an alert.
+   */
+  private void giveUp(ChannelHandlerContext context) {
+    if (context.channel().isOpen()) {
+      mistakes.accept(context.channel().remoteAddress(), "did not complete the TLS handshake");
+      context.pipeline().context(SslHandler.class).close();
+    }
   }
 
   /** Takes the first bytes. If this port takes only TLS, a handler before this one has them. */

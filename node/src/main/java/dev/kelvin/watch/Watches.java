@@ -60,7 +60,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
    * one that has waited longest. It gathers the others as it reaches them. Otherwise watches that
    * are far apart would each read the store to its end.
    */
-  private boolean rearsTurn;
+  private boolean fromFurthestBehind;
 
   private long openedStreams;
   private volatile int count;
@@ -180,8 +180,9 @@ public final class Watches implements ChangeListener, AutoCloseable {
       if (ready.isEmpty()) {
         return false;
       }
-      rearsTurn = !rearsTurn;
-      var first = rearsTurn ? Collections.min(ready, Watcher.BY_POSITION) : ready.getFirst();
+      fromFurthestBehind = !fromFurthestBehind;
+      var first =
+          fromFurthestBehind ? Collections.min(ready, Watcher.BY_POSITION) : ready.getFirst();
       group.add(first);
       for (var watcher : ready) {
         if (watcher != first && first.reaches(watcher.next, watcher.sub)) {

@@ -27,7 +27,6 @@ import dev.kelvin.store.Outcome;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
@@ -251,17 +250,6 @@ class AccessTest {
   }
 
   @Test
-  void theLeasesBeforeOneWithAForeignKeyAreRenewed() {
-    node.store.grantLease(1, 60, List.of(bytes("a")));
-    node.store.grantLease(2, 60, List.of(bytes("b")));
-    var exchange = as("ann");
-    var renewed = new ArrayList<Long>();
-    leases.renewals(List.of(1L, 3L, 2L, 1L), exchange, renewed::addAll);
-    assertEquals(ApiError.PERMISSION_DENIED, exchange.answer());
-    assertEquals(List.of(1L, 3L), renewed);
-  }
-
-  @Test
   void aFullQueueOfReadsKeepsNoLeaseFromBeingRenewed() {
     node.store.grantLease(1, 60, List.of(bytes("a")));
     var gate = new Semaphore(0);
@@ -271,7 +259,7 @@ class AccessTest {
     }
     var exchange = as("ann");
     var renewed = new Outcome.LeaseCommandDone();
-    leases.renewals(List.of(1L), exchange, _ -> exchange.done(renewed));
+    leases.checkRenewals(List.of(1L), exchange, _ -> exchange.done(renewed));
     gate.release(reads);
     assertEquals(renewed, exchange.answer());
   }

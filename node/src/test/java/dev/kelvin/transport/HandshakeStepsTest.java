@@ -2,6 +2,7 @@ package dev.kelvin.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.Channel;
 import io.netty.channel.DefaultEventLoop;
@@ -77,9 +78,13 @@ class HandshakeStepsTest {
 
   @Test
   void onlyTheTimeOfTheClientCounts() throws Exception {
-    new Client("slow", Duration.ofMillis(50));
-    assertNull(timedOut.poll(300, TimeUnit.MILLISECONDS));
+    var patience = Duration.ofMillis(1500);
+    long begin = System.nanoTime();
+    new Client("slow", patience);
+    var busy = Duration.ofMillis(1700);
+    assertNull(timedOut.poll(busy.toMillis(), TimeUnit.MILLISECONDS));
     waiting.remove().run();
     assertEquals("slow", timedOut.poll(10, TimeUnit.SECONDS));
+    assertTrue(System.nanoTime() - begin > patience.plus(busy).toNanos());
   }
 }

@@ -28,10 +28,13 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.tls.ChannelSecurity;
 import dev.kelvin.tls.ClientTls;
 import io.grpc.StatusRuntimeException;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -147,12 +150,30 @@ class PortTlsTest {
             ca.client().context().getSocketFactory().createSocket("127.0.0.1", port.number)) {
       admitted.getOutputStream().write(HELLO);
       try (var silent = new Socket("127.0.0.1", port.number)) {
+        silent.setSoTimeout(30_000);
         silent.getInputStream().readAllBytes();
       }
       assertEquals("did not complete the TLS handshake", port.mistake());
       admitted.setSoTimeout(200);
       assertThrows(SocketTimeoutException.class, admitted.getInputStream()::readAllBytes);
       assertTrue(port.mistakes.isEmpty(), port.mistakes::toString);
+    }
+  }
+
+  @Test
+  void aClientCannotSendWithoutEndWhileItsHandshakeWaits() throws Exception {
+    var client = ca.client().context().createSSLEngine();
+    client.setUseClientMode(true);
+    var greeting = ByteBuffer.allocate(1 << 16);
+    client.wrap(ByteBuffer.allocate(0), greeting);
+    try (var files = new TlsFiles(TestSettings.of(node))) {
+      var entry = new TlsEntry(files.contexts().tcp(), false, null, _ -> {}, (_, _) -> {});
+      var channel = new EmbeddedChannel(entry);
+      channel.writeInbound(Unpooled.wrappedBuffer(greeting.flip()));
+      channel.writeInbound(Unpooled.wrappedBuffer(new byte[100_000]));
+      assertTrue(channel.isOpen());
+      channel.writeInbound(Unpooled.wrappedBuffer(new byte[1]));
+      assertFalse(channel.isOpen());
     }
   }
 

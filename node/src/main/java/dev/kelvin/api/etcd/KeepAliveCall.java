@@ -20,7 +20,10 @@ import java.util.concurrent.Executor;
 /** One stream of lease renewals. Several are processed at a time, and answered in order. */
 final class KeepAliveCall extends ServerCall.Listener<byte[]>
     implements SendQueue.Owner, OpenStreams.Stream {
-  /** The most renewals in progress. The client has to wait with further ones. */
+  /**
+   * The most renewals in progress, besides those of the current check. The client has to wait with
+   * further ones.
+   */
   private static final int MAX_UNDER_WAY = 1024;
 
   private final ServerCall<byte[], byte[]> call;
@@ -39,7 +42,13 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
 
   private Caller caller;
   private Runnable closed;
+
+  /** Renewals that have passed the check and are not answered yet. */
   private int underWay;
+
+  /** Ends the stream after these answers; null for none. */
+  private ApiError denial;
+
   private boolean pausing;
   private boolean halfClosed;
 
@@ -73,7 +82,6 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
 
   @Override
   public void onMessage(byte[] message) {
-    underWay++;
     try {
       unchecked.add(LeaseKeepAliveRequest.parseFrom(message).getID());
     } catch (InvalidProtocolBufferException e) {
@@ -96,21 +104,31 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
     var batch = List.copyOf(unchecked);
     unchecked.clear();
     if (!access.isOn()) {
-      batch.forEach(this::renew);
+      renew(batch);
       return;
     }
     checking = true;
     caller = access.ofStream(caller);
-    leases.renewals(
+    leases.checkRenewals(
         batch,
-        new InnerExchange<>(executor, caller, LeaseKeepAliveResponse.class, _ -> {}, this::end),
+        new InnerExchange<>(executor, caller, LeaseKeepAliveResponse.class, _ -> {}, this::denied),
         allowed -> {
-          allowed.forEach(this::renew);
+          renew(allowed);
           if (allowed.size() == batch.size()) {
             checking = false;
             check();
           }
         });
+  }
+
+  private void denied(ApiError error) {
+    denial = error;
+    endIfDone();
+  }
+
+  private void renew(List<Long> batch) {
+    underWay += batch.size();
+    batch.forEach(this::renew);
   }
 
   private void renew(long lease) {
@@ -146,10 +164,16 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
 
   private void answered() {
     underWay--;
-    if (halfClosed && underWay == 0) {
+    endIfDone();
+    goOn();
+  }
+
+  private void endIfDone() {
+    if (underWay == 0 && denial != null) {
+      outbox.end(Statuses.of(denial));
+    } else if (underWay == 0 && halfClosed && !checking) {
       outbox.end(Status.OK);
     }
-    goOn();
   }
 
   /**
@@ -157,7 +181,7 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
    * unread.
    */
   private void goOn() {
-    if (pausing && underWay < MAX_UNDER_WAY && !outbox.crowded()) {
+    if (pausing && underWay + unchecked.size() < MAX_UNDER_WAY && !outbox.crowded()) {
       pausing = false;
       call.request(1);
     }
@@ -166,9 +190,7 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
   @Override
   public void onHalfClose() {
     halfClosed = true;
-    if (underWay == 0) {
-      outbox.end(Status.OK);
-    }
+    endIfDone();
   }
 
   @Override

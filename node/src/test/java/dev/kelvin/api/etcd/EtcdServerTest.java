@@ -2,7 +2,6 @@ package dev.kelvin.api.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
@@ -49,6 +48,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -174,12 +174,13 @@ class EtcdServerTest {
   }
 
   @Test
-  void theRenewalsOfAUserWaitForOtherReadsTogether() throws Exception {
+  void renewalsWaitForOtherReadsTogetherAndAreAnsweredUpToAForbiddenOne() throws Exception {
     var hash = BCrypt.withDefaults().hashToString(4, "secret".toCharArray());
     node.store.auth = Users.after(Users.rootAndAnn(), Users.changePassword("ann", hash));
     var login = AuthenticateRequest.newBuilder().setName("ann").setPassword("secret").build();
     var headers = new Metadata();
     headers.put(TOKEN, AuthGrpc.newBlockingStub(channel).authenticate(login).getToken());
+    var end = new CompletableFuture<Status>();
     var renewed = new LinkedBlockingQueue<Long>();
     var call = channel.newCall(LeaseGrpc.getLeaseKeepAliveMethod(), CallOptions.DEFAULT);
     call.start(
@@ -188,9 +189,15 @@ class EtcdServerTest {
           public void onMessage(LeaseKeepAliveResponse response) {
             renewed.add(response.getID());
           }
+
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            end.complete(status);
+          }
         },
         headers);
     int leases = 500;
+    node.store.grantLease(leases - 1, 60, List.of(KEY));
     call.request(leases);
     // One check for each lease would take 50 s behind these reads.
     var reads =
@@ -205,13 +212,10 @@ class EtcdServerTest {
     for (long id = 1; id <= leases; id++) {
       call.sendMessage(LeaseKeepAliveRequest.newBuilder().setID(id).build());
     }
-    assertTimeoutPreemptively(
-        Duration.ofSeconds(PATIENCE_SECONDS),
-        () -> {
-          for (long id = 1; id <= leases; id++) {
-            assertEquals(id, renewed.take());
-          }
-        });
+    call.halfClose();
+    var status = end.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    assertEquals(Status.Code.PERMISSION_DENIED, status.getCode(), status::toString);
+    assertEquals(LongStream.range(1, leases - 1).boxed().toList(), List.copyOf(renewed));
   }
 
   @Test
