@@ -4,8 +4,9 @@ import com.google.protobuf.ByteString;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest.SortOrder;
 import dev.kelvin.proto.etcdserverpb.RangeRequest.SortTarget;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.TreeSet;
 
 /**
@@ -82,7 +83,10 @@ final class RangeRows implements AutoCloseable {
 
   private boolean paused;
   private Row last;
-  private final ArrayDeque<Row> portion = new ArrayDeque<>();
+  private final List<Row> portion = new ArrayList<>();
+
+  /** Number of rows of the portion that were returned. */
+  private int taken;
 
   /** The rows of the next portion, as far as the range was scanned. */
   private final TreeSet<Row> best;
@@ -157,6 +161,20 @@ final class RangeRows implements AutoCloseable {
   /** Returns whether the range has more rows than the limit allows. */
   boolean more() {
     return !request.getCountOnly() && passed > limit;
+  }
+
+  /**
+   * Called after the last row. If all rows are still in memory, {@link #next} returns them again.
+   *
+   * @return whether they are
+   */
+  boolean rewind() {
+    boolean kept = !portion.isEmpty() && returned == portion.size();
+    if (kept) {
+      returned = 0;
+      taken = 0;
+    }
+    return kept;
   }
 
   /** Releases the iterator of the database until the next row is requested. */
@@ -265,12 +283,16 @@ final class RangeRows implements AutoCloseable {
   }
 
   private Row chosen() {
-    if (portion.isEmpty() && (last == null || returned < Math.min(passed, limit))) {
+    if (taken == portion.size() && (last == null || returned < Math.min(passed, limit))) {
+      portion.clear();
+      taken = 0;
       choose();
     }
-    var row = portion.poll();
-    returned += row == null ? 0 : 1;
-    return row;
+    if (taken == portion.size()) {
+      return null;
+    }
+    returned++;
+    return portion.get(taken++);
   }
 
   /** Selects the next rows in order, or all rows if they are few. */

@@ -144,7 +144,7 @@ public final class StreamedRange implements AutoCloseable {
                 .setCount(rows.count())
                 .build();
         rows.close();
-        rows = rows(request);
+        rows = rows.rewind() ? rows : rows(request);
         return true;
       }
       int size = size(row);

@@ -230,10 +230,14 @@ class StreamedRangeTest {
                 writes.run(put("k" + i, (i * 5 % 8) + "x".repeat(size)));
               }
             });
-    var sorted = range("k", "l").toBuilder().setSortTarget(SortTarget.VALUE).build();
     try (var source = DatabaseSource.ranges(database)) {
-      var paused = new StreamedRange(database, sorted, _ -> {}, 3);
-      assertEquals(Ranges.run(source, sorted), read(paused, 1));
+      // Two rows fit into one portion.
+      for (int limit : new int[] {0, 2, 4}) {
+        var sorted =
+            range("k", "l").toBuilder().setSortTarget(SortTarget.VALUE).setLimit(limit).build();
+        var paused = new StreamedRange(database, sorted, _ -> {}, 3);
+        assertEquals(Ranges.run(source, sorted), read(paused, 1));
+      }
     } finally {
       database.retire();
     }

@@ -9,7 +9,6 @@ import dev.kelvin.runtime.Node;
 import io.smallrye.common.annotation.NonBlocking;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Inject;
-import jakarta.json.Json;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -146,7 +145,8 @@ public class HealthResource {
   private Response health(boolean healthy, String reason) {
     meter.health(healthy);
     var body =
-        Json.createObjectBuilder()
+        EntryJson.JSON
+            .createObjectBuilder()
             .add("health", Boolean.toString(healthy))
             .add("reason", reason)
             .build();

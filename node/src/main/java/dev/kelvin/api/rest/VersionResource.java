@@ -2,7 +2,6 @@ package dev.kelvin.api.rest;
 
 import dev.kelvin.api.EtcdVersion;
 import io.smallrye.common.annotation.NonBlocking;
-import jakarta.json.Json;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
@@ -17,7 +16,8 @@ public class VersionResource {
 
   VersionResource(@ConfigProperty(name = "quarkus.application.version") String kelvin) {
     body =
-        Json.createObjectBuilder()
+        EntryJson.JSON
+            .createObjectBuilder()
             .add("etcdserver", EtcdVersion.SERVER)
             .add("etcdcluster", EtcdVersion.CLUSTER)
             .add("storage", EtcdVersion.STORAGE)
