@@ -17,6 +17,9 @@ import java.util.function.Function;
  * <p>Responses of more than {@value #COUNTED_BYTES} bytes take memory from a common budget until
  * clients have received them. So do shorter ones if the client leaves more than that unread. If too
  * little is left for a response, the request waits, and the range is read again later.
+ *
+ * <p>Brief reads have their own threads. They and writes also have a reserve beside the budget. So
+ * neither waits for lists.
  */
 final class RangeReads {
   /** Size of keys and values up to which a response is built as one message. */
@@ -30,9 +33,23 @@ final class RangeReads {
     long measure(Reader reader, long most, boolean brief);
   }
 
+  /**
+   * A read from the disk.
+   *
+   * @param work reads the response; returns null if it is too long for this kind of read
+   */
+  private record Read(RangeRequest request, boolean brief, Function<Reader, Outcome> work) {
+    static Read whole(RangeRequest request, boolean brief) {
+      return new Read(request, brief, reader -> reader.range(request, SHORT_BYTES, brief));
+    }
+  }
+
   private final Node node;
   private final ReadPool pool;
   private final ResponseMemory unsent;
+
+  /** For the responses to brief reads and to writes, before they use {@link #unsent}. */
+  private final MemoryBudget reserved;
 
   /** For what responses have grown since they were measured. */
   private final MemoryBudget growth;
@@ -44,6 +61,7 @@ final class RangeReads {
     this.node = node;
     this.pool = pool;
     unsent = new ResponseMemory(limits.bytes());
+    reserved = new MemoryBudget(limits.bytes() / 4);
     growth = new MemoryBudget(limits.bytes());
     patience = limits.patience();
     longReads = new StreamedReads(node, pool, limits, maxRequestBytes);
@@ -57,31 +75,46 @@ final class RangeReads {
       return;
     }
     var outcome = member.get().reader().range(request, true);
+    var read = Read.whole(request, mayBeBrief(request));
     if (outcome == null) {
-      fromDisk(request, wholeRange(request), exchange, 0);
-      return;
+      fromDisk(read, exchange, 0);
+    } else {
+      answer(read, exchange, outcome);
     }
-    answer(request, wholeRange(request), exchange, outcome);
+  }
+
+  /** Whether a request asks for one key, or for one place in the queue of a lock or an election. */
+  private static boolean mayBeBrief(RangeRequest request) {
+    return request.getRangeEnd().isEmpty()
+        || request.getLimit() == 1 && request.getSortTarget() == RangeRequest.SortTarget.CREATE;
   }
 
   /** Answers, or waits for memory. */
-  private void answer(
-      RangeRequest request, Function<Reader, Outcome> work, Exchange exchange, Outcome outcome) {
+  private void answer(Read read, Exchange exchange, Outcome outcome) {
     long bytes = counted(outcome, exchange, exchange.unread());
-    if (bytes == 0 || unsent.tryTake(bytes)) {
-      answer(exchange, outcome, bytes);
+    if (bytes == 0) {
+      Answers.give(exchange, outcome);
+      return;
+    }
+    var giveBack = tryTake(read, bytes);
+    if (giveBack == null) {
+      await(read, exchange, bytes);
     } else {
-      await(request, work, exchange, bytes);
+      answer(exchange, outcome, giveBack);
     }
   }
 
-  private static Function<Reader, Outcome> wholeRange(RangeRequest request) {
-    return reader -> reader.range(request, SHORT_BYTES);
+  /** Takes memory for a response, and returns what gives it back; null if there is none now. */
+  private Runnable tryTake(Read read, long bytes) {
+    if (read.brief && reserved.take(bytes)) {
+      return () -> reserved.giveBack(bytes);
+    }
+    return unsent.tryTake(bytes) ? () -> unsent.giveBack(bytes) : null;
   }
 
   /** Reads the first keys of a range, as {@link RequestHandler#page} describes it. */
   void page(RangeRequest request, long maxBytes, Exchange exchange) {
-    fromDisk(request, reader -> reader.page(request, maxBytes), exchange, 0);
+    fromDisk(new Read(request, false, reader -> reader.page(request, maxBytes)), exchange, 0);
   }
 
   /**
@@ -100,15 +133,9 @@ final class RangeReads {
   }
 
   /** Reads the range again when the budget has enough left. */
-  private void await(
-      RangeRequest request, Function<Reader, Outcome> work, Exchange exchange, long bytes) {
-    boolean waits =
-        unsent.take(
-            bytes,
-            request.getSerializedSize(),
-            exchange::gone,
-            () -> fromDisk(request, work, exchange, bytes));
-    if (!waits) {
+  private void await(Read read, Exchange exchange, long bytes) {
+    int waiting = read.request.getSerializedSize();
+    if (!unsent.take(bytes, waiting, exchange::gone, () -> fromDisk(read, exchange, bytes))) {
       refuse(exchange, ApiError.TOO_MANY_REQUESTS);
     }
   }
@@ -116,46 +143,48 @@ final class RangeReads {
   /**
    * Reads the range on a thread of the pool. Any thread.
    *
-   * @param work reads the response; returns null if it is too long to be built as one message
    * @param held bytes that were taken from the budget for the response; 0 for none yet
    */
-  private void fromDisk(
-      RangeRequest request, Function<Reader, Outcome> work, Exchange exchange, long held) {
-    Runnable read =
+  private void fromDisk(Read read, Exchange exchange, long held) {
+    Runnable task =
         () -> {
           try {
-            answerFromDisk(request, work, exchange, held);
+            answerFromDisk(read, exchange, held);
           } catch (RuntimeException e) {
             // Without an answer, the client would wait forever.
             unsent.giveBack(held);
             refuse(exchange, StoreReads.failure(node, e));
           }
         };
-    if (!(held > 0 ? pool.resume(read) : pool.offer(read))) {
+    if (!(held > 0 ? pool.resume(task) : read.brief ? pool.offerBrief(task) : pool.offer(task))) {
       unsent.giveBack(held);
       refuse(exchange, ApiError.TOO_MANY_REQUESTS);
     }
   }
 
-  private void answerFromDisk(
-      RangeRequest request, Function<Reader, Outcome> work, Exchange exchange, long held) {
-    var outcome = work.apply(node.member().orElseThrow().reader());
+  private void answerFromDisk(Read read, Exchange exchange, long held) {
+    var outcome = read.work.apply(node.member().orElseThrow().reader());
+    if (outcome == null && read.brief) {
+      fromDisk(Read.whole(read.request, false), exchange, held);
+      return;
+    }
     if (outcome == null) {
       unsent.giveBack(held);
-      longReads.begin(request, exchange);
+      longReads.begin(read.request, exchange);
       return;
     }
     long bytes = held > 0 ? held : counted(outcome, exchange, 0);
     if (bytes == 0) {
-      exchange.executor().execute(() -> answer(request, work, exchange, outcome));
+      exchange.executor().execute(() -> answer(read, exchange, outcome));
       return;
     }
     // Take the memory before the executor gets the response. Otherwise responses would pile up
     // there.
-    if (held > 0 || unsent.tryTake(bytes)) {
-      exchange.executor().execute(() -> answer(exchange, outcome, bytes));
+    Runnable giveBack = held > 0 ? () -> unsent.giveBack(held) : tryTake(read, bytes);
+    if (giveBack == null) {
+      await(read, exchange, bytes);
     } else {
-      await(request, work, exchange, bytes);
+      exchange.executor().execute(() -> answer(exchange, outcome, giveBack));
     }
   }
 
@@ -192,7 +221,7 @@ final class RangeReads {
             refuse(exchange, StoreReads.failure(node, e));
           }
         };
-    if (!(brief ? pool.offer(read) : pool.offerLong(read))) {
+    if (!(brief ? pool.offerBrief(read) : pool.offerLong(read))) {
       refuse(exchange, ApiError.TOO_MANY_REQUESTS);
     }
   }
@@ -225,12 +254,19 @@ final class RangeReads {
   }
 
   private void take(long bytes, int waiting, Exchange exchange, Consumer<Exchange> write) {
-    Runnable begin =
-        () -> {
-          exchange.whenLeft(patience, () -> unsent.giveBack(bytes));
-          write.accept(exchange);
-        };
-    if (!unsent.take(bytes, waiting, exchange::gone, () -> exchange.executor().execute(begin))) {
+    Consumer<Runnable> begin =
+        giveBack ->
+            exchange
+                .executor()
+                .execute(
+                    () -> {
+                      exchange.whenLeft(patience, giveBack);
+                      write.accept(exchange);
+                    });
+    if (reserved.take(bytes)) {
+      begin.accept(() -> reserved.giveBack(bytes));
+    } else if (!unsent.take(
+        bytes, waiting, exchange::gone, () -> begin.accept(() -> unsent.giveBack(bytes)))) {
       refuse(exchange, ApiError.TOO_MANY_REQUESTS);
     }
   }
@@ -240,10 +276,8 @@ final class RangeReads {
     return unsent.most() / 2;
   }
 
-  private void answer(Exchange exchange, Outcome outcome, long held) {
-    if (held > 0) {
-      exchange.whenLeft(patience, () -> unsent.giveBack(held));
-    }
+  private void answer(Exchange exchange, Outcome outcome, Runnable giveBack) {
+    exchange.whenLeft(patience, giveBack);
     Answers.give(exchange, outcome);
   }
 

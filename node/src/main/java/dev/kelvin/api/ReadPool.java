@@ -7,22 +7,24 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads for reads that touch the disk or take long. There are separate threads for short
- * reads, for steps of long reads, and for reads of the whole store. They are platform threads,
- * because native calls would pin virtual threads. The queues are bounded, and a full queue refuses
- * further tasks.
+ * The threads for reads that touch the disk or take long. There are separate threads for brief
+ * reads of a few keys, for short ranges, for steps of long reads, and for reads of the whole store.
+ * They are platform threads, because native calls would pin virtual threads. The queues are
+ * bounded, and a full queue refuses further tasks.
  */
 public final class ReadPool implements AutoCloseable {
   /** More threads would take processor time from short reads. */
   private static final int LONG_THREADS = 2;
 
   private final int queue;
+  private final ThreadPoolExecutor briefPool;
   private final ThreadPoolExecutor pool;
   private final ThreadPoolExecutor longPool;
   private final ThreadPoolExecutor wholePool;
 
   public ReadPool(int threads, int queue) {
     this.queue = queue;
+    briefPool = pool("brief-read-", threads);
     pool = pool("read-", threads);
     longPool = pool("long-read-", LONG_THREADS);
     wholePool = pool("whole-read-", 1);
@@ -50,6 +52,11 @@ public final class ReadPool implements AutoCloseable {
     return offer(pool, task);
   }
 
+  /** As {@link #offer}, for a read of a few keys, which must not wait for lists. */
+  public boolean offerBrief(Runnable task) {
+    return offer(briefPool, task);
+  }
+
   /** As {@link #offer}, for one step of a long read. */
   boolean offerLong(Runnable task) {
     return offer(longPool, task);
@@ -66,6 +73,11 @@ public final class ReadPool implements AutoCloseable {
    */
   boolean resume(Runnable task) {
     return execute(pool, task);
+  }
+
+  /** As {@link #resume}, for a read of a few keys. */
+  boolean resumeBrief(Runnable task) {
+    return execute(briefPool, task);
   }
 
   /** As {@link #resume}, for a further step of a long read. */
@@ -89,7 +101,7 @@ public final class ReadPool implements AutoCloseable {
   /** Drops the reads that have not started, and waits a few seconds for the others. */
   @Override
   public void close() {
-    var pools = List.of(pool, longPool, wholePool);
+    var pools = List.of(briefPool, pool, longPool, wholePool);
     pools.forEach(ThreadPoolExecutor::shutdownNow);
     try {
       for (var threads : pools) {

@@ -485,8 +485,12 @@ public final class RequestHandler {
         });
   }
 
-  /** As {@link RangeReads#reserve}. */
+  /** As {@link RangeReads#reserve}, for a response that can take long to measure. */
   void reserve(ToLongFunction<Reader> length, Exchange exchange, Runnable then) {
-    ranges.reserve((reader, _, _) -> length.applyAsLong(reader), 0, exchange, _ -> then.run());
+    ranges.reserve(
+        (reader, _, brief) -> brief ? -1 : length.applyAsLong(reader),
+        0,
+        exchange,
+        _ -> then.run());
   }
 }

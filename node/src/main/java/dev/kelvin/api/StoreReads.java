@@ -36,9 +36,9 @@ final class StoreReads {
     inPool(pool::offer, exchange, work);
   }
 
-  /** As {@link #inPool(Exchange, Function)}, for a read that a full queue must not refuse. */
+  /** As {@link #inPool(Exchange, Function)}, for a brief read that a full queue must not refuse. */
   void alwaysInPool(Exchange exchange, Function<Reader, Outcome> work) {
-    inPool(pool::resume, exchange, work);
+    inPool(pool::resumeBrief, exchange, work);
   }
 
   /** As {@link #inPool(Exchange, Function)}, for a read that can take long. */

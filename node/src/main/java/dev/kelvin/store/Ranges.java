@@ -12,7 +12,15 @@ final class Ranges {
   /** Number of keys that can be scanned in about ten milliseconds. */
   static final int FEW_KEYS = 30_000;
 
+  /** Number of keys that a brief read scans at most. */
+  private static final int BRIEF_KEYS = 512;
+
   private Ranges() {}
+
+  /** Returns the number of keys that one call may scan. */
+  static int mostKeys(boolean brief) {
+    return brief ? BRIEF_KEYS : FEW_KEYS;
+  }
 
   /**
    * Returns why a revision cannot be read, or null if it can. Revision 0 or less is the current
@@ -38,12 +46,8 @@ final class Ranges {
     return run(source, request, Long.MAX_VALUE, Long.MAX_VALUE);
   }
 
-  /** As {@link Reader#range(RangeRequest, long)}. */
-  static Outcome runIfShort(Source source, RangeRequest request, long maxBytes) {
-    return run(source, request, maxBytes, FEW_KEYS);
-  }
-
-  private static Outcome run(Source source, RangeRequest request, long maxBytes, long maxKeys) {
+  /** As {@link Reader#range(RangeRequest, long, boolean)}. */
+  static Outcome run(Source source, RangeRequest request, long maxBytes, long maxKeys) {
     var refusal = refusal(source, request.getRevision());
     if (refusal != null) {
       return new Outcome.Failed(refusal);

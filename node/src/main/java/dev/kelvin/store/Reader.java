@@ -27,10 +27,11 @@ public interface Reader {
    * Executes a range request if the response is short and quickly found.
    *
    * @param maxBytes limit for keys and values, if there are several
+   * @param brief whether to give up after a few hundred keys already
    * @return as {@link #range(RangeRequest, boolean)}; null if the response is longer, or if very
    *     many keys must be counted
    */
-  Outcome range(RangeRequest request, long maxBytes);
+  Outcome range(RangeRequest request, long maxBytes, boolean brief);
 
   /**
    * Executes a transaction that has no operations but ranges. The response shows the state at one
@@ -45,7 +46,7 @@ public interface Reader {
    * time. Returns 0 if the request is refused.
    *
    * @param most length beyond which the result need not be exact
-   * @param brief whether to return -1 instead of scanning very many keys
+   * @param brief whether to return -1 instead of scanning more than a few hundred keys
    */
   long length(RangeRequest request, long most, boolean brief);
 

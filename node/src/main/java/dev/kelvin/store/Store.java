@@ -117,12 +117,12 @@ public final class Store implements StateMachine, Reader {
   }
 
   @Override
-  public Outcome range(RangeRequest request, long maxBytes) {
+  public Outcome range(RangeRequest request, long maxBytes, boolean brief) {
     var outcome =
         use(
             state -> {
               try (var source = DatabaseSource.ranges(state.database())) {
-                return Ranges.runIfShort(source, request, maxBytes);
+                return Ranges.run(source, request, maxBytes, Ranges.mostKeys(brief));
               }
             });
     if (outcome != null) {
@@ -144,18 +144,19 @@ public final class Store implements StateMachine, Reader {
   @Override
   public StreamedRange list(RangeRequest request) {
     meter.range();
-    return listing(request);
+    return listing(request, false);
   }
 
-  private StreamedRange listing(RangeRequest request) {
+  private StreamedRange listing(RangeRequest request, boolean brief) {
     return use(
-        state -> new StreamedRange(state.database(), request, e -> failure = e, Ranges.FEW_KEYS));
+        state ->
+            new StreamedRange(state.database(), request, e -> failure = e, Ranges.mostKeys(brief)));
   }
 
   @Override
   public long length(RangeRequest request, long most, boolean brief) {
     while (true) {
-      try (var listing = listing(request)) {
+      try (var listing = listing(request, brief)) {
         boolean measured = listing.refusal() != null || listing.measureBytes();
         while (!measured && listing.bytes() <= most) {
           if (brief) {

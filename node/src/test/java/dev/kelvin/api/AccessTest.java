@@ -254,7 +254,7 @@ class AccessTest {
     node.store.grantLease(1, 60, List.of(bytes("a")));
     var gate = new Semaphore(0);
     int reads = 0;
-    while (pool.offer(gate::acquireUninterruptibly)) {
+    while (pool.offerBrief(gate::acquireUninterruptibly)) {
       reads++;
     }
     var exchange = as("ann");

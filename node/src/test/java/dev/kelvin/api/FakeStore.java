@@ -187,7 +187,7 @@ public final class FakeStore implements Reader {
   }
 
   @Override
-  public Outcome range(RangeRequest request, long maxBytes) {
+  public Outcome range(RangeRequest request, long maxBytes, boolean brief) {
     reading.run();
     return range(request, false);
   }

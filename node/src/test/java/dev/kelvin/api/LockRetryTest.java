@@ -137,7 +137,7 @@ class LockRetryTest {
         task.run();
       }
       var read = new CountDownLatch(1);
-      assertTrue(pool.offer(read::countDown));
+      assertTrue(pool.offerBrief(read::countDown));
       read.await();
     } while (!tasks.isEmpty());
   }

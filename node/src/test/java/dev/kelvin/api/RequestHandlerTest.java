@@ -165,7 +165,7 @@ class RequestHandlerTest {
     var started = new CountDownLatch(1);
     try {
       assertTrue(
-          pool.offer(
+          pool.offerBrief(
               () -> {
                 started.countDown();
                 try {

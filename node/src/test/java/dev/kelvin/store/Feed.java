@@ -62,7 +62,7 @@ public final class Feed implements StateMachine.Listener {
     return LeaseRevokeRequest.newBuilder().setID(lease).build();
   }
 
-  static RangeRequest range(String key, String end) {
+  public static RangeRequest range(String key, String end) {
     return RangeRequest.newBuilder().setKey(bytes(key)).setRangeEnd(bytes(end)).build();
   }
 

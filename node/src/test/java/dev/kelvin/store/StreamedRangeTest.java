@@ -160,12 +160,12 @@ class StreamedRangeTest {
       feed.add(put("k" + i, "v".repeat(i % 50)));
     }
     feed.apply();
-    for (long limit : List.of(0L, 1L, 10L, 10_000L, 10_001L, 10_002L, 10_003L)) {
+    for (long limit : List.of(0L, 1L, 500L, 600L, 10_000L, 10_001L, 10_002L, 10_003L)) {
       var request = range("k", "l").toBuilder().setLimit(limit).build();
       var keys = RangeResponse.newBuilder().addAllKvs(feed.read(request).getKvsList()).build();
       assertEquals(
           keys.getSerializedSize(), store.length(request, Long.MAX_VALUE, false), "" + limit);
-      long briefly = limit > 0 && limit <= 10_000 ? keys.getSerializedSize() : -1;
+      long briefly = limit > 0 && limit <= 500 ? keys.getSerializedSize() : -1;
       assertEquals(briefly, store.length(request, Long.MAX_VALUE, true), "" + limit);
     }
   }
@@ -292,10 +292,10 @@ class StreamedRangeTest {
   @Test
   void aShortAnswerIsGivenAtOnceAndALongOneIsNot() {
     feed.run(put("a", "x".repeat(100)));
-    assertEquals(bytes("a"), firstKey(store.range(range("a", "c"), 10L)));
+    assertEquals(bytes("a"), firstKey(store.range(range("a", "c"), 10L, false)));
     feed.run(put("b", "x".repeat(100)));
-    assertEquals(null, store.range(range("a", "c"), 110L));
-    assertEquals(bytes("a"), firstKey(store.range(range("a", "c"), 1_000L)));
+    assertEquals(null, store.range(range("a", "c"), 110L, false));
+    assertEquals(bytes("a"), firstKey(store.range(range("a", "c"), 1_000L, false)));
   }
 
   @Test
@@ -310,14 +310,14 @@ class StreamedRangeTest {
             all.toBuilder().setCountOnly(true).build(),
             all.toBuilder().setLimit(3).build(),
             all.toBuilder().setLimit(3).setSortOrder(SortOrder.DESCEND).build())) {
-      assertEquals(null, store.range(request, 1_000_000L));
+      assertEquals(null, store.range(request, 1_000_000L, false));
       try (var listing = store.list(request)) {
         measure(listing);
         assertEquals(feed.read(request), listing.whole());
       }
     }
     feed.run(delete("k00000", ""));
-    var answer = (Outcome.Done) store.range(all.toBuilder().setLimit(3).build(), 1_000_000L);
+    var answer = (Outcome.Done) store.range(all.toBuilder().setLimit(3).build(), 1_000_000L, false);
     assertEquals(Ranges.FEW_KEYS, ((RangeResponse) answer.response()).getCount());
   }
 
@@ -336,7 +336,7 @@ class StreamedRangeTest {
       feed.add(put("k%05d".formatted(i), ""));
     }
     feed.apply();
-    assertEquals(null, store.range(request, 1_000_000L));
+    assertEquals(null, store.range(request, 1_000_000L, false));
     assertEquals(Ranges.FEW_KEYS + 100, feed.read(request).getCount());
   }
 

@@ -205,10 +205,10 @@ class EtcdServerTest {
           @Override
           public void run() {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-            pool.offer(this);
+            pool.offerBrief(this);
           }
         };
-    pool.offer(reads);
+    pool.offerBrief(reads);
     for (long id = 1; id <= leases; id++) {
       call.sendMessage(LeaseKeepAliveRequest.newBuilder().setID(id).build());
     }

@@ -220,7 +220,7 @@ class StreamedResponsesTest {
 
   @Test
   void clientsThatDoNotReadDelayOnlyOtherLargeValues() throws Exception {
-    onlyTheSameWaitsFor((int) (ANSWER_BYTES / LARGE_VALUE_BYTES), largeValue());
+    onlyTheSameWaitsFor(fitting(LARGE_VALUE_BYTES), largeValue());
   }
 
   @Test
@@ -228,7 +228,7 @@ class StreamedResponsesTest {
     close();
     open(Duration.ofSeconds(1));
     var request = largeValue();
-    for (int i = 0; i < ANSWER_BYTES / LARGE_VALUE_BYTES; i++) {
+    for (int i = 0; i < fitting(LARGE_VALUE_BYTES); i++) {
       begin(KVGrpc.getRangeMethod(), request);
     }
     assertEquals(1, stub().range(request).getKvsCount());
@@ -237,11 +237,11 @@ class StreamedResponsesTest {
   @Test
   void aReadThatWaitedForMemoryIsNotRefusedByAFullPool() throws Exception {
     var request = largeValue();
-    var idle = begin(KVGrpc.getRangeMethod(), request);
-    var idleClient = KVGrpc.newBlockingStub(channels.getLast());
-    for (int i = 1; i < ANSWER_BYTES / LARGE_VALUE_BYTES; i++) {
+    for (int i = 1; i < fitting(LARGE_VALUE_BYTES); i++) {
       begin(KVGrpc.getRangeMethod(), request);
     }
+    var idle = begin(KVGrpc.getRangeMethod(), request);
+    var idleClient = KVGrpc.newBlockingStub(channels.getLast());
     var waiting = KVGrpc.newFutureStub(channel());
     var answers = List.of(waiting.range(request), waiting.range(request));
     // On the same connection, so behind them.
@@ -271,7 +271,7 @@ class StreamedResponsesTest {
                     ResponseOp.newBuilder().setResponseRange(RangeResponse.newBuilder().addKvs(kv)))
                 .build());
     // It is in memory twice, as it is read and as it is sent.
-    int clients = (int) (ANSWER_BYTES / (2 * LARGE_VALUE_BYTES));
+    int clients = fitting(2 * LARGE_VALUE_BYTES);
     var idle = new ArrayList<ClientCall<?, ?>>();
     for (int i = 0; i < clients; i++) {
       idle.add(begin(KVGrpc.getTxnMethod(), txn));
@@ -281,7 +281,7 @@ class StreamedResponsesTest {
       assertEquals(1, stub().range(RangeRequest.newBuilder().setKey(key(i)).build()).getCount());
     }
     assertEquals(clients, node.replica.proposals.get());
-    idle.getFirst().cancel("as the test wants it", null);
+    idle.getLast().cancel("as the test wants it", null);
     assertEquals(1, waiting.get(PATIENCE_SECONDS, TimeUnit.SECONDS).getResponsesCount());
   }
 
@@ -298,7 +298,7 @@ class StreamedResponsesTest {
     var burst = IntStream.range(0, 500).mapToObj(_ -> client.txn(txn)).toList();
     client.range(get.toBuilder().setKey(key(KEYS)).build()).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     int begun = node.replica.proposals.get();
-    assertTrue(begun <= 1 + ANSWER_BYTES / VALUE_BYTES, begun + " are in progress");
+    assertTrue(begun <= 1 + fitting(VALUE_BYTES), begun + " are in progress");
     node.replica.holdBack = false;
     node.replica.release();
     Futures.allAsList(burst).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
@@ -312,7 +312,7 @@ class StreamedResponsesTest {
     feed.apply();
     var leader = LeaderRequest.newBuilder().setName(Feed.bytes("election")).build();
     var idle = new ArrayList<ClientCall<?, ?>>();
-    for (int i = 0; i < ANSWER_BYTES / LARGE_VALUE_BYTES; i++) {
+    for (int i = 0; i < fitting(LARGE_VALUE_BYTES); i++) {
       idle.add(begin(ElectionGrpc.getLeaderMethod(), leader));
     }
     var waiting = KVGrpc.newFutureStub(channel()).range(request);
@@ -320,7 +320,7 @@ class StreamedResponsesTest {
       assertEquals(1, stub().range(RangeRequest.newBuilder().setKey(key(i)).build()).getCount());
     }
     assertFalse(waiting.isDone(), "more is in memory than there may be");
-    idle.getFirst().cancel("as the test wants it", null);
+    idle.getLast().cancel("as the test wants it", null);
     assertEquals(1, waiting.get(PATIENCE_SECONDS, TimeUnit.SECONDS).getCount());
   }
 
@@ -383,6 +383,11 @@ class StreamedResponsesTest {
     assertEquals(KEYS, stub().range(all()).getKvsCount());
   }
 
+  /** Number of responses with single keys that fit into the reserve and then into the budget. */
+  private static int fitting(int bytes) {
+    return (int) (ANSWER_BYTES / bytes + ANSWER_BYTES / 4 / bytes);
+  }
+
   private void onlyTheSameWaitsFor(int clients, RangeRequest request) throws Exception {
     var idle = new ArrayList<ClientCall<?, ?>>();
     for (int i = 0; i < clients; i++) {
@@ -394,7 +399,7 @@ class StreamedResponsesTest {
       assertEquals(1, stub().range(RangeRequest.newBuilder().setKey(key(i)).build()).getCount());
     }
     assertFalse(waiting.isDone(), "more is in memory than there may be");
-    idle.getFirst().cancel("as the test wants it", null);
+    idle.getLast().cancel("as the test wants it", null);
     long count = waiting.get(PATIENCE_SECONDS, TimeUnit.SECONDS).getCount();
     assertEquals(stub().range(request).getCount(), count);
   }
