@@ -201,7 +201,7 @@ public final class LeaseRequests {
           // A lease would end if the reads of others kept it from being renewed.
           requests
               .store()
-              .alwaysInPool(
+              .urgentlyInPool(
                   passing(exchange, checked),
                   reader -> {
                     allowed.set(reader.leasesWithin(leases, rights.writable()));

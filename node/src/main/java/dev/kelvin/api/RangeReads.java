@@ -4,6 +4,7 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.runtime.Node;
+import dev.kelvin.store.Effort;
 import dev.kelvin.store.Outcome;
 import dev.kelvin.store.Reader;
 import java.time.Duration;
@@ -18,8 +19,8 @@ import java.util.function.Function;
  * clients have received them. So do shorter ones if the client leaves more than that unread. If too
  * little is left for a response, the request waits, and the range is read again later.
  *
- * <p>Brief reads have their own threads. They and writes also have a reserve beside the budget. So
- * neither waits for lists.
+ * <p>Brief reads have their own threads. Their responses have a reserve, and wait behind those of
+ * lists only if it is used up. The same holds for writes whose reads are brief.
  */
 final class RangeReads {
   /** Size of keys and values up to which a response is built as one message. */
@@ -30,7 +31,7 @@ final class RangeReads {
 
   /** Measures a response on a thread of the pool, as {@link Reader#length} does for one range. */
   interface Length {
-    long measure(Reader reader, long most, boolean brief);
+    long measure(Reader reader, long most, Effort effort);
   }
 
   /**
@@ -38,9 +39,9 @@ final class RangeReads {
    *
    * @param work reads the response; returns null if it is too long for this kind of read
    */
-  private record Read(RangeRequest request, boolean brief, Function<Reader, Outcome> work) {
-    static Read whole(RangeRequest request, boolean brief) {
-      return new Read(request, brief, reader -> reader.range(request, SHORT_BYTES, brief));
+  private record Read(RangeRequest request, Effort effort, Function<Reader, Outcome> work) {
+    static Read whole(RangeRequest request, Effort effort) {
+      return new Read(request, effort, reader -> reader.range(request, SHORT_BYTES, effort));
     }
   }
 
@@ -48,7 +49,7 @@ final class RangeReads {
   private final ReadPool pool;
   private final ResponseMemory unsent;
 
-  /** For the responses to brief reads and to writes, before they use {@link #unsent}. */
+  /** For the responses to brief reads, before they use {@link #unsent}. */
   private final MemoryBudget reserved;
 
   /** For what responses have grown since they were measured. */
@@ -75,7 +76,7 @@ final class RangeReads {
       return;
     }
     var outcome = member.get().reader().range(request, true);
-    var read = Read.whole(request, mayBeBrief(request));
+    var read = Read.whole(request, mayBeBrief(request) ? Effort.BRIEF : Effort.SHORT);
     if (outcome == null) {
       fromDisk(read, exchange, 0);
     } else {
@@ -106,7 +107,7 @@ final class RangeReads {
 
   /** Takes memory for a response, and returns what gives it back; null if there is none now. */
   private Runnable tryTake(Read read, long bytes) {
-    if (read.brief && reserved.take(bytes)) {
+    if (read.effort == Effort.BRIEF && reserved.take(bytes)) {
       return () -> reserved.giveBack(bytes);
     }
     return unsent.tryTake(bytes) ? () -> unsent.giveBack(bytes) : null;
@@ -114,7 +115,8 @@ final class RangeReads {
 
   /** Reads the first keys of a range, as {@link RequestHandler#page} describes it. */
   void page(RangeRequest request, long maxBytes, Exchange exchange) {
-    fromDisk(new Read(request, false, reader -> reader.page(request, maxBytes)), exchange, 0);
+    fromDisk(
+        new Read(request, Effort.SHORT, reader -> reader.page(request, maxBytes)), exchange, 0);
   }
 
   /**
@@ -156,7 +158,8 @@ final class RangeReads {
             refuse(exchange, StoreReads.failure(node, e));
           }
         };
-    if (!(held > 0 ? pool.resume(task) : read.brief ? pool.offerBrief(task) : pool.offer(task))) {
+    boolean taken = held > 0 ? pool.resume(task) : offer(read.effort, task);
+    if (!taken) {
       unsent.giveBack(held);
       refuse(exchange, ApiError.TOO_MANY_REQUESTS);
     }
@@ -164,8 +167,8 @@ final class RangeReads {
 
   private void answerFromDisk(Read read, Exchange exchange, long held) {
     var outcome = read.work.apply(node.member().orElseThrow().reader());
-    if (outcome == null && read.brief) {
-      fromDisk(Read.whole(read.request, false), exchange, held);
+    if (outcome == null && read.effort == Effort.BRIEF) {
+      fromDisk(Read.whole(read.request, Effort.SHORT), exchange, held);
       return;
     }
     if (outcome == null) {
@@ -188,22 +191,23 @@ final class RangeReads {
     }
   }
 
-  /**
-   * Starts a write that also reads, on the executor, once there is enough memory for its response.
-   *
-   * @param waiting size of the request
-   * @param write gets the exchange to answer
-   */
-  void reserve(Length length, int waiting, Exchange exchange, Consumer<Exchange> write) {
-    measure(length, true, waiting, exchange, write);
+  private boolean offer(Effort effort, Runnable task) {
+    return switch (effort) {
+      case BRIEF -> pool.offerBrief(task);
+      case SHORT -> pool.offer(task);
+      case LONG -> pool.offerLong(task);
+    };
   }
 
   /**
-   * A response that cannot be measured briefly is measured again, where short reads do not wait for
-   * it.
+   * Starts a write that also reads, on the executor, once there is enough memory for its response.
+   *
+   * @param effort the first with which the response is measured
+   * @param waiting size of the request
+   * @param write gets the exchange to answer
    */
-  private void measure(
-      Length length, boolean brief, int waiting, Exchange exchange, Consumer<Exchange> write) {
+  void reserve(
+      Length length, Effort effort, int waiting, Exchange exchange, Consumer<Exchange> write) {
     Runnable read =
         () -> {
           if (exchange.gone()) {
@@ -211,22 +215,24 @@ final class RangeReads {
           }
           try {
             long bytes =
-                length.measure(node.member().orElseThrow().reader(), maxWriteAnswer(), brief);
+                length.measure(node.member().orElseThrow().reader(), maxWriteAnswer(), effort);
             if (bytes < 0) {
-              measure(length, false, waiting, exchange, write);
+              var next = effort == Effort.BRIEF ? Effort.SHORT : Effort.LONG;
+              reserve(length, next, waiting, exchange, write);
             } else {
-              reserve(bytes, waiting, exchange, write);
+              reserve(bytes, effort == Effort.BRIEF, waiting, exchange, write);
             }
           } catch (RuntimeException e) {
             refuse(exchange, StoreReads.failure(node, e));
           }
         };
-    if (!(brief ? pool.offerBrief(read) : pool.offerLong(read))) {
+    if (!offer(effort, read)) {
       refuse(exchange, ApiError.TOO_MANY_REQUESTS);
     }
   }
 
-  private void reserve(long length, int waiting, Exchange exchange, Consumer<Exchange> write) {
+  private void reserve(
+      long length, boolean brief, int waiting, Exchange exchange, Consumer<Exchange> write) {
     if (length > maxWriteAnswer()) {
       refuse(exchange, ApiError.answerTooLong(length, maxWriteAnswer()));
       return;
@@ -236,7 +242,7 @@ final class RangeReads {
       return;
     }
     // The response exists twice for a while: as it is read and as it is sent.
-    take(2 * length, waiting, measured(exchange, length), write);
+    take(2 * length, brief, waiting, measured(exchange, length), write);
   }
 
   /** As {@link #reserve}, for a write whose response has at most {@link #COUNTED_BYTES} bytes. */
@@ -245,7 +251,12 @@ final class RangeReads {
       exchange.expect(length);
       write.accept(measured(exchange, length));
     } else {
-      take(Math.max(length, WriteResponseSizes.LEAST), waiting, measured(exchange, length), write);
+      take(
+          Math.max(length, WriteResponseSizes.LEAST),
+          true,
+          waiting,
+          measured(exchange, length),
+          write);
     }
   }
 
@@ -253,7 +264,8 @@ final class RangeReads {
     return new MeasuredResponse(exchange, length, growth, patience);
   }
 
-  private void take(long bytes, int waiting, Exchange exchange, Consumer<Exchange> write) {
+  private void take(
+      long bytes, boolean brief, int waiting, Exchange exchange, Consumer<Exchange> write) {
     Consumer<Runnable> begin =
         giveBack ->
             exchange
@@ -263,7 +275,7 @@ final class RangeReads {
                       exchange.whenLeft(patience, giveBack);
                       write.accept(exchange);
                     });
-    if (reserved.take(bytes)) {
+    if (brief && reserved.take(bytes)) {
       begin.accept(() -> reserved.giveBack(bytes));
     } else if (!unsent.take(
         bytes, waiting, exchange::gone, () -> begin.accept(() -> unsent.giveBack(bytes)))) {

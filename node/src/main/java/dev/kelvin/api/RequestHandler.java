@@ -18,6 +18,7 @@ import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.replica.Replica;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.store.CommandKind;
+import dev.kelvin.store.Effort;
 import dev.kelvin.store.Outcome;
 import dev.kelvin.store.PutWithTtl;
 import dev.kelvin.store.ReadOnlyTxn;
@@ -308,7 +309,8 @@ public final class RequestHandler {
       ranges.reserveShort((int) length, waiting, exchange, write);
     } else {
       ranges.reserve(
-          (now, most, brief) -> WriteResponseSizes.length(answer, now, most, brief),
+          (now, most, effort) -> WriteResponseSizes.length(answer, now, most, effort),
+          Effort.BRIEF,
           waiting,
           exchange,
           write);
@@ -485,12 +487,9 @@ public final class RequestHandler {
         });
   }
 
-  /** As {@link RangeReads#reserve}, for a response that can take long to measure. */
+  /** As {@link RangeReads#reserve}. */
   void reserve(ToLongFunction<Reader> length, Exchange exchange, Runnable then) {
     ranges.reserve(
-        (reader, _, brief) -> brief ? -1 : length.applyAsLong(reader),
-        0,
-        exchange,
-        _ -> then.run());
+        (reader, _, _) -> length.applyAsLong(reader), Effort.SHORT, 0, exchange, _ -> then.run());
   }
 }

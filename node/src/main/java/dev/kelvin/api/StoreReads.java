@@ -36,8 +36,11 @@ final class StoreReads {
     inPool(pool::offer, exchange, work);
   }
 
-  /** As {@link #inPool(Exchange, Function)}, for a brief read that a full queue must not refuse. */
-  void alwaysInPool(Exchange exchange, Function<Reader, Outcome> work) {
+  /**
+   * As {@link #inPool(Exchange, Function)}, for a read that must not wait for lists, and that a
+   * full queue must not refuse.
+   */
+  void urgentlyInPool(Exchange exchange, Function<Reader, Outcome> work) {
     inPool(pool::resumeBrief, exchange, work);
   }
 

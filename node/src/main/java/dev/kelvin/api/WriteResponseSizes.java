@@ -6,6 +6,7 @@ import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import dev.kelvin.store.Effort;
 import dev.kelvin.store.Reader;
 import java.util.List;
 
@@ -58,14 +59,14 @@ final class WriteResponseSizes {
   }
 
   /** Measures a response in the store, as {@link Reader#length} does for one range. */
-  static long length(Answer answer, Reader reader, long most, boolean brief) {
+  static long length(Answer answer, Reader reader, long most, Effort effort) {
     var stored =
         new Measure() {
           boolean unknown;
 
           @Override
           public long length(RangeRequest request, long left) {
-            long length = unknown ? -1 : reader.length(request, left, brief);
+            long length = unknown ? -1 : reader.length(request, left, effort);
             unknown = length < 0;
             return Math.max(0, length);
           }

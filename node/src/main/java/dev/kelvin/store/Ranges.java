@@ -12,15 +12,7 @@ final class Ranges {
   /** Number of keys that can be scanned in about ten milliseconds. */
   static final int FEW_KEYS = 30_000;
 
-  /** Number of keys that a brief read scans at most. */
-  private static final int BRIEF_KEYS = 512;
-
   private Ranges() {}
-
-  /** Returns the number of keys that one call may scan. */
-  static int mostKeys(boolean brief) {
-    return brief ? BRIEF_KEYS : FEW_KEYS;
-  }
 
   /**
    * Returns why a revision cannot be read, or null if it can. Revision 0 or less is the current
@@ -46,7 +38,7 @@ final class Ranges {
     return run(source, request, Long.MAX_VALUE, Long.MAX_VALUE);
   }
 
-  /** As {@link Reader#range(RangeRequest, long, boolean)}. */
+  /** As {@link Reader#range(RangeRequest, long, Effort)}. */
   static Outcome run(Source source, RangeRequest request, long maxBytes, long maxKeys) {
     var refusal = refusal(source, request.getRevision());
     if (refusal != null) {

@@ -27,11 +27,10 @@ public interface Reader {
    * Executes a range request if the response is short and quickly found.
    *
    * @param maxBytes limit for keys and values, if there are several
-   * @param brief whether to give up after a few hundred keys already
-   * @return as {@link #range(RangeRequest, boolean)}; null if the response is longer, or if very
-   *     many keys must be counted
+   * @return as {@link #range(RangeRequest, boolean)}; null if the response is longer, or if it
+   *     takes more than one step of the effort
    */
-  Outcome range(RangeRequest request, long maxBytes, boolean brief);
+  Outcome range(RangeRequest request, long maxBytes, Effort effort);
 
   /**
    * Executes a transaction that has no operations but ranges. The response shows the state at one
@@ -46,9 +45,9 @@ public interface Reader {
    * time. Returns 0 if the request is refused.
    *
    * @param most length beyond which the result need not be exact
-   * @param brief whether to return -1 instead of scanning more than a few hundred keys
+   * @return -1 if that takes more than the effort
    */
-  long length(RangeRequest request, long most, boolean brief);
+  long length(RangeRequest request, long most, Effort effort);
 
   /**
    * As {@link #length}, but without disk access, so that the call is safe on an event loop.

@@ -117,12 +117,12 @@ public final class Store implements StateMachine, Reader {
   }
 
   @Override
-  public Outcome range(RangeRequest request, long maxBytes, boolean brief) {
+  public Outcome range(RangeRequest request, long maxBytes, Effort effort) {
     var outcome =
         use(
             state -> {
               try (var source = DatabaseSource.ranges(state.database())) {
-                return Ranges.run(source, request, maxBytes, Ranges.mostKeys(brief));
+                return Ranges.run(source, request, maxBytes, effort.stepKeys);
               }
             });
     if (outcome != null) {
@@ -144,22 +144,21 @@ public final class Store implements StateMachine, Reader {
   @Override
   public StreamedRange list(RangeRequest request) {
     meter.range();
-    return listing(request, false);
+    return listing(request, Effort.LONG);
   }
 
-  private StreamedRange listing(RangeRequest request, boolean brief) {
+  private StreamedRange listing(RangeRequest request, Effort effort) {
     return use(
-        state ->
-            new StreamedRange(state.database(), request, e -> failure = e, Ranges.mostKeys(brief)));
+        state -> new StreamedRange(state.database(), request, e -> failure = e, effort.stepKeys));
   }
 
   @Override
-  public long length(RangeRequest request, long most, boolean brief) {
+  public long length(RangeRequest request, long most, Effort effort) {
     while (true) {
-      try (var listing = listing(request, brief)) {
+      try (var listing = listing(request, effort)) {
         boolean measured = listing.refusal() != null || listing.measureBytes();
         while (!measured && listing.bytes() <= most) {
-          if (brief) {
+          if (effort != Effort.LONG) {
             return -1;
           }
           measured = listing.measureBytes();

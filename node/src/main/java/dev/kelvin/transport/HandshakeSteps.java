@@ -102,7 +102,7 @@ final class HandshakeSteps implements Executor {
             }));
   }
 
-  /** Whether a thread has taken the first step. Later ones hardly have to wait. */
+  /** Whether a thread has taken the first step. */
   boolean started() {
     return started;
   }

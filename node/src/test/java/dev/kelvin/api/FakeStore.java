@@ -29,6 +29,7 @@ import dev.kelvin.proto.users.AuthCommand;
 import dev.kelvin.store.Alarm;
 import dev.kelvin.store.Change;
 import dev.kelvin.store.CommandKind;
+import dev.kelvin.store.Effort;
 import dev.kelvin.store.Lease;
 import dev.kelvin.store.Outcome;
 import dev.kelvin.store.Reader;
@@ -187,7 +188,7 @@ public final class FakeStore implements Reader {
   }
 
   @Override
-  public Outcome range(RangeRequest request, long maxBytes, boolean brief) {
+  public Outcome range(RangeRequest request, long maxBytes, Effort effort) {
     reading.run();
     return range(request, false);
   }
@@ -198,8 +199,8 @@ public final class FakeStore implements Reader {
   }
 
   @Override
-  public long length(RangeRequest request, long most, boolean brief) {
-    if (brief) {
+  public long length(RangeRequest request, long most, Effort effort) {
+    if (effort != Effort.LONG) {
       return -1;
     }
     hashing.run();

@@ -87,8 +87,8 @@ class StoreTest {
       feed.run(put("k" + i, "v".repeat(1 << 20)));
     }
     var first = range("k", "l").toBuilder().setLimit(1).setSortOrder(SortOrder.ASCEND);
-    assertNotNull(store.range(first.setSortTarget(SortTarget.MOD).build(), 1L << 20, false));
-    assertNull(store.range(first.setSortTarget(SortTarget.VALUE).build(), 1L << 20, false));
+    assertNotNull(store.range(first.setSortTarget(SortTarget.MOD).build(), 1L << 20, Effort.SHORT));
+    assertNull(store.range(first.setSortTarget(SortTarget.VALUE).build(), 1L << 20, Effort.SHORT));
   }
 
   @Test

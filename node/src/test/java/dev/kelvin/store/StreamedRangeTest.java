@@ -164,9 +164,11 @@ class StreamedRangeTest {
       var request = range("k", "l").toBuilder().setLimit(limit).build();
       var keys = RangeResponse.newBuilder().addAllKvs(feed.read(request).getKvsList()).build();
       assertEquals(
-          keys.getSerializedSize(), store.length(request, Long.MAX_VALUE, false), "" + limit);
-      long briefly = limit > 0 && limit <= 500 ? keys.getSerializedSize() : -1;
-      assertEquals(briefly, store.length(request, Long.MAX_VALUE, true), "" + limit);
+          keys.getSerializedSize(), store.length(request, Long.MAX_VALUE, Effort.LONG), "" + limit);
+      long shortly = limit > 0 && limit <= 10_000 ? keys.getSerializedSize() : -1;
+      assertEquals(shortly, store.length(request, Long.MAX_VALUE, Effort.SHORT), "" + limit);
+      long briefly = limit <= 500 ? shortly : -1;
+      assertEquals(briefly, store.length(request, Long.MAX_VALUE, Effort.BRIEF), "" + limit);
     }
   }
 
@@ -292,10 +294,10 @@ class StreamedRangeTest {
   @Test
   void aShortAnswerIsGivenAtOnceAndALongOneIsNot() {
     feed.run(put("a", "x".repeat(100)));
-    assertEquals(bytes("a"), firstKey(store.range(range("a", "c"), 10L, false)));
+    assertEquals(bytes("a"), firstKey(store.range(range("a", "c"), 10L, Effort.SHORT)));
     feed.run(put("b", "x".repeat(100)));
-    assertEquals(null, store.range(range("a", "c"), 110L, false));
-    assertEquals(bytes("a"), firstKey(store.range(range("a", "c"), 1_000L, false)));
+    assertEquals(null, store.range(range("a", "c"), 110L, Effort.SHORT));
+    assertEquals(bytes("a"), firstKey(store.range(range("a", "c"), 1_000L, Effort.SHORT)));
   }
 
   @Test
@@ -310,14 +312,15 @@ class StreamedRangeTest {
             all.toBuilder().setCountOnly(true).build(),
             all.toBuilder().setLimit(3).build(),
             all.toBuilder().setLimit(3).setSortOrder(SortOrder.DESCEND).build())) {
-      assertEquals(null, store.range(request, 1_000_000L, false));
+      assertEquals(null, store.range(request, 1_000_000L, Effort.SHORT));
       try (var listing = store.list(request)) {
         measure(listing);
         assertEquals(feed.read(request), listing.whole());
       }
     }
     feed.run(delete("k00000", ""));
-    var answer = (Outcome.Done) store.range(all.toBuilder().setLimit(3).build(), 1_000_000L, false);
+    var answer =
+        (Outcome.Done) store.range(all.toBuilder().setLimit(3).build(), 1_000_000L, Effort.SHORT);
     assertEquals(Ranges.FEW_KEYS, ((RangeResponse) answer.response()).getCount());
   }
 
@@ -336,7 +339,7 @@ class StreamedRangeTest {
       feed.add(put("k%05d".formatted(i), ""));
     }
     feed.apply();
-    assertEquals(null, store.range(request, 1_000_000L, false));
+    assertEquals(null, store.range(request, 1_000_000L, Effort.SHORT));
     assertEquals(Ranges.FEW_KEYS + 100, feed.read(request).getCount());
   }
 
