@@ -15,13 +15,13 @@ import dev.kelvin.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.store.CommandKind;
+import dev.kelvin.store.Effort;
 import dev.kelvin.store.Lease;
 import dev.kelvin.store.Outcome;
 import dev.kelvin.store.Reader;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -35,9 +35,6 @@ public final class LeaseRequests {
 
   /** The most bytes that one lease takes in the response that lists all leases. */
   private static final long LEASE_LENGTH = 13;
-
-  /** The outcome for {@link #passing}. */
-  private static final Outcome PASSED = new Outcome.Done(LeaseLeasesResponse.getDefaultInstance());
 
   private final Node node;
   private final RequestHandler requests;
@@ -157,7 +154,10 @@ public final class LeaseRequests {
                 () ->
                     requests
                         .store()
-                        .inPool(exchange, reader -> withKeys(lease, known, exchange, reader))));
+                        .inPool(
+                            Effort.SHORT,
+                            exchange,
+                            reader -> withKeys(lease, known, exchange, reader))));
   }
 
   private Outcome withKeys(long lease, LeaseQuery.Times known, Exchange exchange, Reader reader) {
@@ -190,22 +190,18 @@ public final class LeaseRequests {
             renew.accept(leases);
             return;
           }
-          var allowed = new AtomicInteger();
-          Runnable checked =
-              () -> {
-                renew.accept(leases.subList(0, allowed.get()));
-                if (allowed.get() < leases.size()) {
-                  exchange.refuse(rights.denial());
-                }
-              };
           // A lease would end if the reads of others kept it from being renewed.
           requests
               .store()
-              .urgentlyInPool(
-                  passing(exchange, checked),
-                  reader -> {
-                    allowed.set(reader.leasesWithin(leases, rights.writable()));
-                    return PASSED;
+              .resume(
+                  Effort.BRIEF,
+                  exchange,
+                  reader -> reader.leasesWithin(leases, rights.writable()),
+                  allowed -> {
+                    renew.accept(leases.subList(0, allowed));
+                    if (allowed < leases.size()) {
+                      exchange.refuse(rights.denial());
+                    }
                   });
         });
   }
@@ -223,25 +219,20 @@ public final class LeaseRequests {
             requests
                 .store()
                 .wholeInPool(
-                    passing(exchange, () -> reserveList(exchange)),
+                    exchange,
                     reader -> {
                       var leases = reader.leases().stream().map(Lease::id).toList();
-                      return reader.leasesWithin(leases, rights.readable()) == leases.size()
-                          ? PASSED
-                          : new Outcome.Failed(rights.denial());
+                      return reader.leasesWithin(leases, rights.readable()) == leases.size();
+                    },
+                    allowed -> {
+                      if (allowed) {
+                        reserveList(exchange);
+                      } else {
+                        exchange.refuse(rights.denial());
+                      }
                     });
           }
         });
-  }
-
-  /** Returns an exchange for a check. The action follows if the check passes. */
-  private static Exchange passing(Exchange exchange, Runnable action) {
-    return new InnerExchange<>(
-        exchange.executor(),
-        exchange.caller(),
-        LeaseLeasesResponse.class,
-        _ -> action.run(),
-        exchange::refuse);
   }
 
   private void reserveList(Exchange exchange) {

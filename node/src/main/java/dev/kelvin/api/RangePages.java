@@ -7,6 +7,7 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest.SortTarget;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
+import dev.kelvin.store.Effort;
 import dev.kelvin.store.Outcome;
 import dev.kelvin.store.Reader;
 import java.time.Duration;
@@ -112,8 +113,12 @@ public final class RangePages {
         new InnerExchange<>(
             audience.executor(), caller, RangeResponse.class, this::answered, audience::end);
     // The response also counts the keys beyond the limit.
-    boolean counts = request.getCountOnly() || request.getLimit() > 0;
-    requests.store().partInPool(begun > 0, counts, part, this::read);
+    var effort = request.getCountOnly() || request.getLimit() > 0 ? Effort.LONG : Effort.SHORT;
+    if (begun > 0) {
+      requests.store().resume(effort, part, this::read);
+    } else {
+      requests.store().inPool(effort, part, this::read);
+    }
   }
 
   /** Ends the range. The audience gets no more parts. */

@@ -97,7 +97,7 @@ final class RangeReads {
       Answers.give(exchange, outcome);
       return;
     }
-    var giveBack = tryTake(read, bytes);
+    var giveBack = tryTake(read.effort, bytes);
     if (giveBack == null) {
       await(read, exchange, bytes);
     } else {
@@ -106,8 +106,8 @@ final class RangeReads {
   }
 
   /** Takes memory for a response, and returns what gives it back; null if there is none now. */
-  private Runnable tryTake(Read read, long bytes) {
-    if (read.effort == Effort.BRIEF && reserved.take(bytes)) {
+  private Runnable tryTake(Effort effort, long bytes) {
+    if (effort == Effort.BRIEF && reserved.take(bytes)) {
       return () -> reserved.giveBack(bytes);
     }
     return unsent.tryTake(bytes) ? () -> unsent.giveBack(bytes) : null;
@@ -158,7 +158,7 @@ final class RangeReads {
             refuse(exchange, StoreReads.failure(node, e));
           }
         };
-    boolean taken = held > 0 ? pool.resume(task) : offer(read.effort, task);
+    boolean taken = held > 0 ? pool.resume(read.effort, task) : pool.offer(read.effort, task);
     if (!taken) {
       unsent.giveBack(held);
       refuse(exchange, ApiError.TOO_MANY_REQUESTS);
@@ -183,20 +183,12 @@ final class RangeReads {
     }
     // Take the memory before the executor gets the response. Otherwise responses would pile up
     // there.
-    Runnable giveBack = held > 0 ? () -> unsent.giveBack(held) : tryTake(read, bytes);
+    Runnable giveBack = held > 0 ? () -> unsent.giveBack(held) : tryTake(read.effort, bytes);
     if (giveBack == null) {
       await(read, exchange, bytes);
     } else {
       exchange.executor().execute(() -> answer(exchange, outcome, giveBack));
     }
-  }
-
-  private boolean offer(Effort effort, Runnable task) {
-    return switch (effort) {
-      case BRIEF -> pool.offerBrief(task);
-      case SHORT -> pool.offer(task);
-      case LONG -> pool.offerLong(task);
-    };
   }
 
   /**
@@ -220,19 +212,19 @@ final class RangeReads {
               var next = effort == Effort.BRIEF ? Effort.SHORT : Effort.LONG;
               reserve(length, next, waiting, exchange, write);
             } else {
-              reserve(bytes, effort == Effort.BRIEF, waiting, exchange, write);
+              reserve(bytes, effort, waiting, exchange, write);
             }
           } catch (RuntimeException e) {
             refuse(exchange, StoreReads.failure(node, e));
           }
         };
-    if (!offer(effort, read)) {
+    if (!pool.offer(effort, read)) {
       refuse(exchange, ApiError.TOO_MANY_REQUESTS);
     }
   }
 
   private void reserve(
-      long length, boolean brief, int waiting, Exchange exchange, Consumer<Exchange> write) {
+      long length, Effort effort, int waiting, Exchange exchange, Consumer<Exchange> write) {
     if (length > maxWriteAnswer()) {
       refuse(exchange, ApiError.answerTooLong(length, maxWriteAnswer()));
       return;
@@ -242,7 +234,7 @@ final class RangeReads {
       return;
     }
     // The response exists twice for a while: as it is read and as it is sent.
-    take(2 * length, brief, waiting, measured(exchange, length), write);
+    take(2 * length, effort, waiting, measured(exchange, length), write);
   }
 
   /** As {@link #reserve}, for a write whose response has at most {@link #COUNTED_BYTES} bytes. */
@@ -253,7 +245,7 @@ final class RangeReads {
     } else {
       take(
           Math.max(length, WriteResponseSizes.LEAST),
-          true,
+          Effort.BRIEF,
           waiting,
           measured(exchange, length),
           write);
@@ -265,7 +257,7 @@ final class RangeReads {
   }
 
   private void take(
-      long bytes, boolean brief, int waiting, Exchange exchange, Consumer<Exchange> write) {
+      long bytes, Effort effort, int waiting, Exchange exchange, Consumer<Exchange> write) {
     Consumer<Runnable> begin =
         giveBack ->
             exchange
@@ -275,8 +267,9 @@ final class RangeReads {
                       exchange.whenLeft(patience, giveBack);
                       write.accept(exchange);
                     });
-    if (brief && reserved.take(bytes)) {
-      begin.accept(() -> reserved.giveBack(bytes));
+    var taken = tryTake(effort, bytes);
+    if (taken != null) {
+      begin.accept(taken);
     } else if (!unsent.take(
         bytes, waiting, exchange::gone, () -> begin.accept(() -> unsent.giveBack(bytes)))) {
       refuse(exchange, ApiError.TOO_MANY_REQUESTS);

@@ -1,5 +1,6 @@
 package dev.kelvin.api;
 
+import dev.kelvin.store.Effort;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -18,14 +19,14 @@ public final class ReadPool implements AutoCloseable {
 
   private final int queue;
   private final ThreadPoolExecutor briefPool;
-  private final ThreadPoolExecutor pool;
+  private final ThreadPoolExecutor shortPool;
   private final ThreadPoolExecutor longPool;
   private final ThreadPoolExecutor wholePool;
 
   public ReadPool(int threads, int queue) {
     this.queue = queue;
     briefPool = pool("brief-read-", threads);
-    pool = pool("read-", threads);
+    shortPool = pool("read-", threads);
     longPool = pool("long-read-", LONG_THREADS);
     wholePool = pool("whole-read-", 1);
   }
@@ -44,22 +45,12 @@ public final class ReadPool implements AutoCloseable {
   }
 
   /**
-   * Runs a short read.
+   * Runs a read, or one step of a long read.
    *
    * @return false if the queue is full or the pool is closed; the task will not run
    */
-  public boolean offer(Runnable task) {
-    return offer(pool, task);
-  }
-
-  /** As {@link #offer}, for a read of a few keys, which must not wait for lists. */
-  public boolean offerBrief(Runnable task) {
-    return offer(briefPool, task);
-  }
-
-  /** As {@link #offer}, for one step of a long read. */
-  boolean offerLong(Runnable task) {
-    return offer(longPool, task);
+  public boolean offer(Effort effort, Runnable task) {
+    return offer(threads(effort), task);
   }
 
   /** As {@link #offer}, for a read of the whole store. Such reads run one at a time. */
@@ -67,22 +58,17 @@ public final class ReadPool implements AutoCloseable {
     return offer(wholePool, task);
   }
 
-  /**
-   * As {@link #offer}, for a read that was admitted and has waited already. A full queue does not
-   * refuse it.
-   */
-  boolean resume(Runnable task) {
-    return execute(pool, task);
+  /** As {@link #offer}, for a read that was admitted before. A full queue does not refuse it. */
+  boolean resume(Effort effort, Runnable task) {
+    return execute(threads(effort), task);
   }
 
-  /** As {@link #resume}, for a read of a few keys. */
-  boolean resumeBrief(Runnable task) {
-    return execute(briefPool, task);
-  }
-
-  /** As {@link #resume}, for a further step of a long read. */
-  boolean resumeLong(Runnable task) {
-    return execute(longPool, task);
+  private ThreadPoolExecutor threads(Effort effort) {
+    return switch (effort) {
+      case BRIEF -> briefPool;
+      case SHORT -> shortPool;
+      case LONG -> longPool;
+    };
   }
 
   private boolean offer(ThreadPoolExecutor pool, Runnable task) {
@@ -101,7 +87,7 @@ public final class ReadPool implements AutoCloseable {
   /** Drops the reads that have not started, and waits a few seconds for the others. */
   @Override
   public void close() {
-    var pools = List.of(briefPool, pool, longPool, wholePool);
+    var pools = List.of(briefPool, shortPool, longPool, wholePool);
     pools.forEach(ThreadPoolExecutor::shutdownNow);
     try {
       for (var threads : pools) {

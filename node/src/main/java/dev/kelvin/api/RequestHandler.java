@@ -266,7 +266,8 @@ public final class RequestHandler {
 
   private void scan(TxnRequest request, WriteResponseSizes.Answer answer, Exchange exchange) {
     Consumer<Exchange> read =
-        checked -> store.longInPool(checked, reader -> checked.charge(reader.txn(request)));
+        checked ->
+            store.inPool(Effort.LONG, checked, reader -> checked.charge(reader.txn(request)));
     barrier(
         exchange,
         () -> reserve(request, exchange, answer, measured -> checkedRead(request, measured, read)));

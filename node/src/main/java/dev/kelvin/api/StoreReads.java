@@ -3,8 +3,10 @@ package dev.kelvin.api;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.runtime.Node;
+import dev.kelvin.store.Effort;
 import dev.kelvin.store.Outcome;
 import dev.kelvin.store.Reader;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jboss.logging.Logger;
@@ -32,66 +34,64 @@ final class StoreReads {
   }
 
   /** Answers on a thread of the pool, from the disk. */
-  void inPool(Exchange exchange, Function<Reader, Outcome> work) {
-    inPool(pool::offer, exchange, work);
+  void inPool(Effort effort, Exchange exchange, Function<Reader, Outcome> work) {
+    inPool(task -> pool.offer(effort, task), exchange, work, answer(exchange));
+  }
+
+  /** As {@link #inPool}, for a read that was admitted before. A full queue does not refuse it. */
+  void resume(Effort effort, Exchange exchange, Function<Reader, Outcome> work) {
+    resume(effort, exchange, work, answer(exchange));
   }
 
   /**
-   * As {@link #inPool(Exchange, Function)}, for a read that must not wait for lists, and that a
-   * full queue must not refuse.
+   * @param then gets the result on the executor of the exchange, and has to answer
    */
-  void urgentlyInPool(Exchange exchange, Function<Reader, Outcome> work) {
-    inPool(pool::resumeBrief, exchange, work);
+  <T> void resume(Effort effort, Exchange exchange, Function<Reader, T> work, Consumer<T> then) {
+    inPool(task -> pool.resume(effort, task), exchange, work, then);
   }
 
-  /** As {@link #inPool(Exchange, Function)}, for a read that can take long. */
-  void longInPool(Exchange exchange, Function<Reader, Outcome> work) {
-    inPool(pool::offerLong, exchange, work);
-  }
-
-  /** As {@link #inPool(Exchange, Function)}, for a read of the whole store. */
+  /** As {@link #inPool}, for a read of the whole store. */
   void wholeInPool(Exchange exchange, Function<Reader, Outcome> work) {
-    inPool(pool::offerWhole, exchange, work);
+    wholeInPool(exchange, work, answer(exchange));
   }
 
   /**
-   * As {@link #inPool(Exchange, Function)}, for a part of a range.
-   *
-   * @param further whether the client got a part before; a full queue then does not refuse this one
-   * @param counts whether the keys after the part are counted, too, which can take long
+   * @param then gets the result on the executor of the exchange, and has to answer
    */
-  void partInPool(
-      boolean further, boolean counts, Exchange exchange, Function<Reader, Outcome> work) {
-    if (counts) {
-      inPool(further ? pool::resumeLong : pool::offerLong, exchange, work);
-    } else {
-      inPool(further ? pool::resume : pool::offer, exchange, work);
-    }
+  <T> void wholeInPool(Exchange exchange, Function<Reader, T> work, Consumer<T> then) {
+    inPool(pool::offerWhole, exchange, work, then);
   }
 
-  private void inPool(
-      Predicate<Runnable> threads, Exchange exchange, Function<Reader, Outcome> work) {
+  private static Consumer<Outcome> answer(Exchange exchange) {
+    return outcome -> Answers.give(exchange, outcome);
+  }
+
+  private <T> void inPool(
+      Predicate<Runnable> threads, Exchange exchange, Function<Reader, T> work, Consumer<T> then) {
     boolean taken =
         threads.test(
             () -> {
-              if (exchange.gone()) {
-                // Other requests wait for this thread, and a hash can take minutes.
-                return;
+              // Other requests wait for this thread, and a hash can take minutes.
+              if (!exchange.gone()) {
+                exchange.executor().execute(carryOut(exchange, work, then));
               }
-              var outcome = carryOut(work);
-              exchange.executor().execute(() -> Answers.give(exchange, outcome));
             });
     if (!taken) {
       exchange.refuse(ApiError.TOO_MANY_REQUESTS);
     }
   }
 
-  /** Turns an exception into an error, because the client would otherwise wait forever. */
-  private Outcome carryOut(Function<Reader, Outcome> work) {
+  /**
+   * Reads, and returns what follows. An exception becomes an error, because the client would
+   * otherwise wait forever.
+   */
+  private <T> Runnable carryOut(Exchange exchange, Function<Reader, T> work, Consumer<T> then) {
     try {
-      return work.apply(node.member().orElseThrow().reader());
+      var result = work.apply(node.member().orElseThrow().reader());
+      return () -> then.accept(result);
     } catch (RuntimeException e) {
-      return new Outcome.Failed(failure(node, e));
+      var error = failure(node, e);
+      return () -> exchange.refuse(error);
     }
   }
 

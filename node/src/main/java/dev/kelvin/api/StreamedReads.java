@@ -3,6 +3,7 @@ package dev.kelvin.api;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.runtime.Node;
+import dev.kelvin.store.Effort;
 import dev.kelvin.store.Outcome;
 import dev.kelvin.store.StreamedRange;
 import java.time.Duration;
@@ -75,7 +76,7 @@ final class StreamedReads {
 
     /** Queues the next step behind those of other ranges. */
     void next() {
-      if (!pool.resumeLong(this::step)) {
+      if (!pool.resume(Effort.LONG, this::step)) {
         fail(ApiError.STOPPED);
       }
     }

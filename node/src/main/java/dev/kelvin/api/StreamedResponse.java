@@ -1,6 +1,7 @@
 package dev.kelvin.api;
 
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
+import dev.kelvin.store.Effort;
 import dev.kelvin.store.StreamedRange;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -63,7 +64,8 @@ public final class StreamedResponse implements AutoCloseable {
    */
   public void next(Consumer<byte[]> then, Runnable failed) {
     boolean taken =
-        pool.resumeLong(
+        pool.resume(
+            Effort.LONG,
             () -> {
               try {
                 var piece = listing.next(PIECE);
@@ -86,7 +88,7 @@ public final class StreamedResponse implements AutoCloseable {
    */
   @Override
   public void close() {
-    if (closed.compareAndSet(false, true) && !pool.resumeLong(this::end)) {
+    if (closed.compareAndSet(false, true) && !pool.resume(Effort.LONG, this::end)) {
       end();
     }
   }

@@ -23,6 +23,7 @@ import dev.kelvin.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import dev.kelvin.store.Effort;
 import dev.kelvin.store.Outcome;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -254,7 +255,7 @@ class AccessTest {
     node.store.grantLease(1, 60, List.of(bytes("a")));
     var gate = new Semaphore(0);
     int reads = 0;
-    while (pool.offerBrief(gate::acquireUninterruptibly)) {
+    while (pool.offer(Effort.BRIEF, gate::acquireUninterruptibly)) {
       reads++;
     }
     var exchange = as("ann");

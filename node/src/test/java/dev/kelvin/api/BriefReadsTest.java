@@ -7,6 +7,7 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.sim.SimStoreDirectory;
+import dev.kelvin.store.Effort;
 import dev.kelvin.store.Feed;
 import dev.kelvin.store.Outcome;
 import dev.kelvin.store.Store;
@@ -87,7 +88,7 @@ class BriefReadsTest {
   void theyNeedNoneOfTheThreadsOfLists() {
     var gate = new Semaphore(0);
     try {
-      while (pool.offer(gate::acquireUninterruptibly)) {
+      while (pool.offer(Effort.SHORT, gate::acquireUninterruptibly)) {
         continue;
       }
       getAndUpdate();

@@ -16,6 +16,7 @@ import dev.kelvin.replica.Replica.Failure;
 import dev.kelvin.sim.SimStoreDirectory;
 import dev.kelvin.store.Change;
 import dev.kelvin.store.CommandKind;
+import dev.kelvin.store.Effort;
 import dev.kelvin.store.Feed;
 import dev.kelvin.store.Outcome;
 import dev.kelvin.store.Store;
@@ -137,7 +138,7 @@ class LockRetryTest {
         task.run();
       }
       var read = new CountDownLatch(1);
-      assertTrue(pool.offerBrief(read::countDown));
+      assertTrue(pool.offer(Effort.BRIEF, read::countDown));
       read.await();
     } while (!tasks.isEmpty());
   }

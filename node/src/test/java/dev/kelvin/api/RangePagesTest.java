@@ -11,6 +11,7 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
 import dev.kelvin.sim.SimStoreDirectory;
+import dev.kelvin.store.Effort;
 import dev.kelvin.store.Feed;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.StoreConfig;
@@ -129,13 +130,14 @@ class RangePagesTest implements RangePages.Audience {
     var started = new CountDownLatch(1);
     var busy = new CountDownLatch(1);
     pool.offer(
+        Effort.SHORT,
         () -> {
           started.countDown();
           Uninterruptibles.awaitUninterruptibly(busy);
         });
     started.await();
-    assertTrue(pool.offer(() -> {}));
-    assertFalse(pool.offer(() -> {}));
+    assertTrue(pool.offer(Effort.SHORT, () -> {}));
+    assertFalse(pool.offer(Effort.SHORT, () -> {}));
     pages.next();
     busy.countDown();
     runNext();

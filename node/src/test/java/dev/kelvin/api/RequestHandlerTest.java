@@ -17,6 +17,7 @@ import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.replica.Replica;
 import dev.kelvin.store.CommandKind;
+import dev.kelvin.store.Effort;
 import dev.kelvin.store.Outcome;
 import java.time.Duration;
 import java.util.List;
@@ -165,7 +166,8 @@ class RequestHandlerTest {
     var started = new CountDownLatch(1);
     try {
       assertTrue(
-          pool.offerBrief(
+          pool.offer(
+              Effort.BRIEF,
               () -> {
                 started.countDown();
                 try {

@@ -15,6 +15,7 @@ import dev.kelvin.proto.v3electionpb.LeaderKey;
 import dev.kelvin.proto.v3electionpb.ProclaimRequest;
 import dev.kelvin.replica.Replica;
 import dev.kelvin.replica.Replica.Failure;
+import dev.kelvin.store.Effort;
 import dev.kelvin.store.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -161,7 +162,7 @@ class RequestMemoryTest {
       exchange.runDue();
     }
     var drained = new Semaphore(0);
-    assertTrue(pool.offerLong(drained::release));
+    assertTrue(pool.offer(Effort.LONG, drained::release));
     drained.acquireUninterruptibly();
     // The pool's other thread may still have one of them.
     assertTrue(fill(this::scan, 30_000).size() >= waiting.size() - 1);

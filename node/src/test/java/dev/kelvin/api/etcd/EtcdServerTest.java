@@ -29,6 +29,7 @@ import dev.kelvin.proto.etcdserverpb.WatchRequest;
 import dev.kelvin.proto.v3electionpb.ElectionGrpc;
 import dev.kelvin.proto.v3electionpb.LeaderRequest;
 import dev.kelvin.replica.Replica.Failure;
+import dev.kelvin.store.Effort;
 import dev.kelvin.transport.PortTls;
 import grpc.health.v1.HealthGrpc;
 import grpc.health.v1.HealthOuterClass.HealthCheckRequest;
@@ -205,10 +206,10 @@ class EtcdServerTest {
           @Override
           public void run() {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-            pool.offerBrief(this);
+            pool.offer(Effort.BRIEF, this);
           }
         };
-    pool.offerBrief(reads);
+    pool.offer(Effort.BRIEF, reads);
     for (long id = 1; id <= leases; id++) {
       call.sendMessage(LeaseKeepAliveRequest.newBuilder().setID(id).build());
     }

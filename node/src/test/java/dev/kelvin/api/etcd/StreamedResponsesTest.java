@@ -29,6 +29,7 @@ import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.proto.v3electionpb.ElectionGrpc;
 import dev.kelvin.proto.v3electionpb.LeaderRequest;
 import dev.kelvin.sim.SimStoreDirectory;
+import dev.kelvin.store.Effort;
 import dev.kelvin.store.Feed;
 import dev.kelvin.store.Outcome;
 import dev.kelvin.store.Reader;
@@ -247,7 +248,7 @@ class StreamedResponsesTest {
     // On the same connection, so behind them.
     KVGrpc.newBlockingStub(channels.getLast()).put(PutRequest.newBuilder().setKey(key(0)).build());
     var busy = new CountDownLatch(1);
-    while (pool.offer(() -> Uninterruptibles.awaitUninterruptibly(busy))) {
+    while (pool.offer(Effort.SHORT, () -> Uninterruptibles.awaitUninterruptibly(busy))) {
       continue;
     }
     idle.cancel("as the test wants it", null);
