@@ -331,6 +331,16 @@ class RestTest extends ServerTestBase {
     assertTrue(answers.contains("HTTP/1.1 404 "), answers);
   }
 
+  @Test
+  void manyPipelinedRequestsAreAllAnswered() throws Exception {
+    var put = "PUT /v1/kv/piped HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n";
+    var body = "2\r\nab\r\n1\r\nc\r\n0\r\n\r\n";
+    var get = "GET /v1/kv/piped HTTP/1.1\r\nHost: x\r\n";
+    var answers = raw((put + body + get + "\r\n").repeat(200) + get + "Connection: close\r\n\r\n");
+    assertEquals(401, answers.split("HTTP/1.1 20", -1).length - 1, answers);
+    assertEquals(201, answers.split("\r\n\r\nabc", -1).length - 1, answers);
+  }
+
   private static String raw(String request) throws Exception {
     try (var socket = new Socket("localhost", httpPort())) {
       socket.setSoTimeout(10_000);

@@ -3,9 +3,12 @@ package dev.kelvin.api.rest;
 import dev.kelvin.transport.PortTls;
 import io.netty.bootstrap.ChannelInitializerExtension;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.RecvByteBufAllocator;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.util.AttributeKey;
 import io.quarkus.arc.Arc;
 import io.quarkus.vertx.http.HttpServerOptionsCustomizer;
@@ -33,6 +36,10 @@ public final class HttpConnections extends ChannelInitializerExtension {
   /** Time limit for a request, from its first byte to the response (docs/rest.md). */
   private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
+  /** Reads at most 16 KiB at once. Each connection can hold this much while its requests wait. */
+  private static final RecvByteBufAllocator READS =
+      new AdaptiveRecvByteBufAllocator(64, 2 << 10, 16 << 10).maxMessagesPerRead(16);
+
   /** The name of the HTTP decoder in Vert.x's pipeline. */
   private static final String DECODER = "httpDecoder";
 
@@ -52,6 +59,7 @@ public final class HttpConnections extends ChannelInitializerExtension {
   @Override
   public void postInitializeServerChildChannel(Channel channel) {
     if (Context.isOnVertxThread()) {
+      channel.config().setRecvByteBufAllocator(READS);
       channel.pipeline().addFirst(new Entry(this::tls));
     }
   }
@@ -83,7 +91,7 @@ public final class HttpConnections extends ChannelInitializerExtension {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
       var pipeline = context.pipeline();
-      if (pipeline.get(DECODER) != null) {
+      if (pipeline.get(DECODER) instanceof ByteToMessageDecoder decoder) {
         pipeline.addAfter(
             context.name(), null, new SlowRequestTimeout(LIMIT_NANOS, System::nanoTime));
         var security = tls.get();
@@ -95,7 +103,7 @@ public final class HttpConnections extends ChannelInitializerExtension {
         pipeline.addAfter(DECODER, null, new HostCheck());
         // A connection that Vert.x refuses has no such handler.
         if (pipeline.get(HANDLER) != null) {
-          pipeline.addBefore(HANDLER, null, new RequestQueue());
+          pipeline.addBefore(HANDLER, null, new RequestQueue(decoder));
           pipeline.addBefore(HANDLER, null, new StopResponse());
         }
       }

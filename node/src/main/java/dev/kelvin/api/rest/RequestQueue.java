@@ -1,8 +1,10 @@
 package dev.kelvin.api.rest;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpStatusClass;
@@ -12,9 +14,9 @@ import java.util.ArrayDeque;
 
 /**
  * Passes the requests of a connection on one at a time, the next one when the client has taken the
- * response before. Nothing more is read from the connection while a request waits. Vert.x itself
- * has no limit for requests that a client sends ahead, and none for responses that it does not
- * read. This handler must be between the HTTP codec and Vert.x's own handler.
+ * response before. Nothing more is read or decoded while a request waits. Vert.x itself has no
+ * limit for requests that a client sends ahead, and none for responses that it does not read. This
+ * handler must be between the HTTP codec and Vert.x's own handler.
  */
 final class RequestQueue extends ChannelDuplexHandler {
   /** Requests, and the parts of their bodies, that were read and not passed on. */
@@ -23,12 +25,20 @@ final class RequestQueue extends ChannelDuplexHandler {
   /** Whether a request was passed on and its response has not been sent to its end. */
   private boolean answering;
 
+  private final ByteToMessageDecoder decoder;
+
+  RequestQueue(ByteToMessageDecoder decoder) {
+    this.decoder = decoder;
+  }
+
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     if (waiting.isEmpty() && !mustWait(message)) {
       pass(context, message);
     } else {
       waiting.add(message);
+      // A decoded request takes ten times the memory of its bytes.
+      decoder.setSingleDecode(true);
       context.channel().config().setAutoRead(false);
     }
   }
@@ -71,16 +81,36 @@ final class RequestQueue extends ChannelDuplexHandler {
 
   private void answered(ChannelHandlerContext context) {
     answering = false;
+    if (!waiting.isEmpty()) {
+      // In a task of its own, because the decoder can be among the callers of this method.
+      context.executor().execute(() -> goOn(context));
+    }
+  }
+
+  private void goOn(ChannelHandlerContext context) {
     if (waiting.isEmpty()) {
       return;
     }
     while (!waiting.isEmpty() && !mustWait(waiting.peek())) {
       pass(context, waiting.remove());
     }
+    if (waiting.isEmpty()) {
+      decodeRest(context);
+    }
     // Vert.x sends its responses when it is told that a read is complete.
     context.fireChannelReadComplete();
     if (waiting.isEmpty()) {
       context.channel().config().setAutoRead(true);
+    }
+  }
+
+  /** Decodes the bytes that were read already, until the next request has to wait. */
+  private void decodeRest(ChannelHandlerContext context) {
+    decoder.setSingleDecode(false);
+    try {
+      decoder.channelRead(context.pipeline().context(decoder), Unpooled.EMPTY_BUFFER);
+    } catch (Exception e) {
+      context.fireExceptionCaught(e);
     }
   }
 
