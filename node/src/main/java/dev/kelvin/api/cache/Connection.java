@@ -273,12 +273,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
       held += next.held();
       meter.count(next.result());
     } while (out.readableBytes() < WRITE_BYTES && settleOldest());
+    // The requests are gone. Their short answers can wait long for the client.
+    long unsent = Math.min(held, out.readableBytes());
+    budget.giveBack(held - unsent);
     while (out.readableBytes() > WRITE_BYTES) {
       // The timeouts see that a client reads when it has taken a whole piece.
       context.write(out.readRetainedSlice(WRITE_BYTES));
     }
-    long sent = held;
-    context.write(out).addListener(done -> budget.giveBack(sent));
+    context.write(out).addListener(done -> budget.giveBack(unsent));
     return true;
   }
 

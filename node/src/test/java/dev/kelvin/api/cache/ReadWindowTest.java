@@ -116,4 +116,17 @@ class ReadWindowTest {
     }
     assertEquals(0, line.budget.taken());
   }
+
+  @Test
+  void writesWhoseAnswersAreUnreadHoldOnlyTheMemoryOfTheAnswers() {
+    try (var line = Line.cache(10_000)) {
+      var client = new SlowReader();
+      line.channel.pipeline().addFirst(client);
+      for (int i = 0; i < 100; i++) {
+        line.send(set("k" + i, "v".repeat(900), 0)).answers();
+      }
+      client.read();
+      assertArrayEquals(join(nCopies(100, status(1))), line.answers());
+    }
+  }
 }
