@@ -1,5 +1,8 @@
 package dev.kelvin.api.rest;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.kelvin.api.RecentEncodings;
 import dev.kelvin.proto.mvccpb.Event;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonObjectBuilder;
@@ -12,12 +15,27 @@ import java.util.StringJoiner;
  * part.
  */
 final class EventEncoder {
-  private EventEncoder() {}
+  private record Form(boolean first, boolean more) {}
+
+  private final RecentEncodings recent = new RecentEncodings();
+
+  /**
+   * Encodes whole revisions, or a part of one. Streams with the same events share the result.
+   *
+   * @param first false if events of the same revision were sent before
+   * @param more true if further events of the same revision follow
+   */
+  byte[] encode(List<Event> events, boolean first, boolean more) {
+    return recent.of(
+        events,
+        new Form(first, more),
+        () -> (first && !more ? changes(events) : part(events, first, !more)).getBytes(UTF_8));
+  }
 
   /**
    * @param events all events of one or more revisions, in order
    */
-  static String changes(List<Event> events) {
+  private static String changes(List<Event> events) {
     var text = new StringBuilder();
     int first = 0;
     while (first < events.size()) {
@@ -46,7 +64,7 @@ final class EventEncoder {
    *
    * @param events events of a single revision, in order
    */
-  static String part(List<Event> events, boolean first, boolean last) {
+  private static String part(List<Event> events, boolean first, boolean last) {
     long revision = revision(events.getFirst());
     var text = new StringBuilder();
     text.append(first ? "data: {\"revision\":" + revision + ",\"events\":[" : ",");

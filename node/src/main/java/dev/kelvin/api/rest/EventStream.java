@@ -7,6 +7,7 @@ import dev.kelvin.watch.WatchSink;
 import dev.kelvin.watch.WatchStream;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -49,6 +50,7 @@ final class EventStream extends OutboundQueue<EventStream.Item> implements Watch
   }
 
   private final HttpServerResponse response;
+  private final EventEncoder encoder;
   private final Runnable disconnect;
   private final Executor executor;
   private final Supplier<ApiError> refusal;
@@ -82,12 +84,14 @@ final class EventStream extends OutboundQueue<EventStream.Item> implements Watch
    */
   EventStream(
       HttpServerResponse response,
+      EventEncoder encoder,
       Runnable disconnect,
       Executor executor,
       Supplier<ApiError> refusal,
       long start) {
     super(executor);
     this.response = response;
+    this.encoder = encoder;
     this.disconnect = disconnect;
     this.executor = executor;
     this.refusal = refusal;
@@ -191,18 +195,16 @@ final class EventStream extends OutboundQueue<EventStream.Item> implements Watch
   @Override
   protected void send(Item item) {
     missedHeartbeats = 0;
-    var text =
+    var bytes =
         switch (item) {
-          case Item.Text(var words) -> words;
+          case Item.Text(var words) -> words.getBytes(StandardCharsets.UTF_8);
           case Item.Changes(var events, _, boolean first, boolean more) ->
-              first && !more
-                  ? EventEncoder.changes(events)
-                  : EventEncoder.part(events, first, !more);
+              encoder.encode(events, first, more);
         };
-    var bytes = Buffer.buffer(text);
-    for (int at = 0; at < bytes.length(); at += WRITE_BYTES) {
+    for (int at = 0; at < bytes.length; at += WRITE_BYTES) {
+      int length = Math.min(WRITE_BYTES, bytes.length - at);
       response
-          .write(bytes.slice(at, Math.min(at + WRITE_BYTES, bytes.length())))
+          .write(Buffer.buffer(length).appendBytes(bytes, at, length))
           .onSuccess(
               _ -> {
                 missedHeartbeats = 0;

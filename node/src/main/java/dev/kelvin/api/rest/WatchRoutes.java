@@ -46,6 +46,7 @@ public class WatchRoutes {
   private final Node node;
   private final RequestHandler requests;
   private final Set<EventStream> streams = ConcurrentHashMap.newKeySet();
+  private final EventEncoder encoder = new EventEncoder();
   private volatile boolean stopping;
 
   @Inject
@@ -215,6 +216,7 @@ public class WatchRoutes {
     var events =
         new EventStream(
             context.response(),
+            encoder,
             () -> UnreadResponse.disconnect(context.request()),
             RequestEventLoop.current(),
             () -> access.refusal(range, client),

@@ -1,16 +1,28 @@
 package dev.kelvin.api.rest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.proto.mvccpb.Event;
 import dev.kelvin.proto.mvccpb.KeyValue;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class EventEncoderTest {
+  private final EventEncoder encoder = new EventEncoder();
+
+  private String text(List<Event> events, boolean first, boolean more) {
+    return new String(encoder.encode(events, first, more), StandardCharsets.UTF_8);
+  }
+
+  private String changes(List<Event> events) {
+    return text(events, true, false);
+  }
+
   private static KeyValue kv(String key, ByteString value, long revision) {
     return KeyValue.newBuilder()
         .setKey(ByteString.copyFromUtf8(key))
@@ -43,7 +55,7 @@ class EventEncoderTest {
         "createRevision":2,"modRevision":3,"version":1,"lease":0}]}
 
         """,
-        EventEncoder.changes(events));
+        changes(events));
   }
 
   @Test
@@ -61,17 +73,26 @@ class EventEncoderTest {
         "value":"old","createRevision":2,"modRevision":4,"version":1,"lease":0}}]}
 
         """,
-        EventEncoder.changes(List.of(event)));
+        changes(List.of(event)));
   }
 
   @Test
   void aLargeRevisionIsOneEventToo() {
     var first = List.of(Event.newBuilder().setKv(kv("a", ByteString.EMPTY, 2)).build());
     var next = List.of(Event.newBuilder().setKv(kv("b", ByteString.EMPTY, 2)).build());
-    var whole = EventEncoder.changes(Stream.concat(first.stream(), next.stream()).toList());
-    var parts = EventEncoder.part(first, true, false) + EventEncoder.part(next, false, true);
+    var whole = changes(Stream.concat(first.stream(), next.stream()).toList());
+    var parts = text(first, true, true) + text(next, false, false);
     assertEquals(
         whole.lines().sorted().toList(), parts.lines().sorted().toList(), "the same fields");
     assertTrue(parts.endsWith("]}\nid: 2\n\n"), "who hears the beginning only has no ID of it");
+  }
+
+  @Test
+  void streamsShareAnEncodingIfTheEventsHaveTheSamePlaceInTheirRevision() {
+    var event = Event.newBuilder().setKv(kv("a", ByteString.EMPTY, 2)).build();
+    var whole = encoder.encode(List.of(event), true, false);
+    assertTrue(text(List.of(event), false, false).startsWith(","));
+    assertTrue(text(List.of(event), true, true).endsWith("}"));
+    assertSame(whole, encoder.encode(List.of(event), true, false));
   }
 }

@@ -42,7 +42,9 @@ class EventStreamTest {
 
   /** Returns a stream that has written one event. */
   private EventStream told(String value) {
-    var stream = new EventStream(response, () -> disconnections++, Runnable::run, () -> refusal, 0);
+    var stream =
+        new EventStream(
+            response, new EventEncoder(), () -> disconnections++, Runnable::run, () -> refusal, 0);
     stream.begin(new FakeNode().member().orElseThrow().watches().open(stream).orElseThrow());
     var kv =
         KeyValue.newBuilder()
