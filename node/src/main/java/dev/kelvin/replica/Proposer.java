@@ -34,7 +34,8 @@ final class Proposer {
   private final SpaceAdmission admission;
   private final ReplicaMeter meter;
   private final ReplicaEvents events;
-  private ArrayDeque<Pending> fresh = new ArrayDeque<>();
+  private final LargeProposals large;
+  private final ArrayDeque<Pending> fresh = new ArrayDeque<>();
 
   /**
    * Proposals that wait for a leader that accepts them. The limits of {@link PendingProposals}
@@ -57,10 +58,18 @@ final class Proposer {
     this.requests = requests;
     this.transport = transport;
     this.admission = admission;
+    large = new LargeProposals(requests);
   }
 
   void add(Pending pending) {
-    fresh.add(pending);
+    if (!large.offer(pending)) {
+      fresh.add(pending);
+    }
+  }
+
+  /** Whether proposals wait for others to be applied. */
+  boolean awaitsApplied() {
+    return large.anyWaits();
   }
 
   /** The next {@link #dispatch} tries the held proposals again. */
@@ -72,10 +81,11 @@ final class Proposer {
 
   /** Whether {@link #dispatch} has something to do. */
   boolean due() {
-    return !fresh.isEmpty();
+    return !fresh.isEmpty() || large.due();
   }
 
   void dispatch(CallbackBatch answers) {
+    large.release(fresh::add);
     if (fresh.isEmpty()) {
       return;
     }
@@ -201,6 +211,8 @@ final class Proposer {
   }
 
   void expire(long now, CallbackBatch answers) {
+    var unsent = raft.leader() == 0 ? Failure.NO_LEADER : Failure.TOO_MANY_REQUESTS;
+    large.expire(now, pending -> fail(pending, unsent, answers));
     requests.forEach(
         pending -> {
           if (pending.deadline <= now) {

@@ -157,7 +157,11 @@ final class RaftLoop {
       mailbox.proposalsGather = gather;
     }
     boolean awaited =
-        gather || reads.awaitApplied() || appliedTerm != raft.term() || raft.holdsCommitted();
+        gather
+            || reads.awaitApplied()
+            || proposer.awaitsApplied()
+            || appliedTerm != raft.term()
+            || raft.holdsCommitted();
     if (awaited != mailbox.appliedAwaited) {
       mailbox.appliedAwaited = awaited;
     }

@@ -1,0 +1,117 @@
+package dev.kelvin.replica;
+
+import static dev.kelvin.replica.SimulatedMember.LEADER;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import dev.kelvin.peer.PeerMessage;
+import dev.kelvin.peer.PeerMessage.Forward;
+import dev.kelvin.proto.etcdserverpb.PutRequest;
+import dev.kelvin.raft.Entry;
+import dev.kelvin.raft.EntryKind;
+import dev.kelvin.raft.Message.AppendRequest;
+import dev.kelvin.replica.Replica.Failure;
+import dev.kelvin.store.CommandKind;
+import dev.kelvin.store.Outcome;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A follower whose clients write many values of 1 MiB at once. */
+class LargeProposalsTest implements Replica.Completion {
+  private static final int LARGE = 1 << 20;
+
+  private final SimulatedMember follower = new SimulatedMember();
+  private final List<byte[]> forwarded = new ArrayList<>();
+  private final List<Failure> failures = new ArrayList<>();
+  private final RaftReplica replica =
+      follower.replica(
+          message -> {
+            if (message instanceof Forward forward) {
+              forwarded.addAll(forward.commands());
+            }
+          });
+  private int answers;
+
+  LargeProposalsTest() {
+    heartbeat();
+    for (int i = 0; i < 50; i++) {
+      put(LARGE);
+    }
+  }
+
+  @AfterEach
+  void close() {
+    follower.close();
+  }
+
+  @Override
+  public void done(Outcome outcome) {
+    answers++;
+  }
+
+  @Override
+  public void failed(Failure failure) {
+    failures.add(failure);
+  }
+
+  private void put(int bytes) {
+    var put =
+        PutRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("k"))
+            .setValue(ByteString.copyFrom(new byte[bytes]));
+    replica.propose(CommandKind.PUT, put.build().toByteArray(), Runnable::run, this);
+    replica.raftStep();
+  }
+
+  private void heartbeat() {
+    replica.receive(new PeerMessage.Consensus(new AppendRequest(LEADER, 1, 1, 0, 0, 0, List.of())));
+    replica.raftStep();
+  }
+
+  private void pass(int ticks) {
+    for (int i = 0; i < ticks; i++) {
+      replica.tick();
+      heartbeat();
+    }
+  }
+
+  @Test
+  void aSmallWritePassesThem() {
+    put(10);
+    assertEquals(5, forwarded.size());
+    assertTrue(forwarded.getLast().length < LARGE);
+  }
+
+  @Test
+  void theNextOneFollowsWhenOneIsApplied() {
+    var entry = new Entry(1, 1, EntryKind.COMMAND, forwarded.getFirst());
+    replica.receive(
+        new PeerMessage.Consensus(new AppendRequest(LEADER, 1, 1, 0, 0, 1, List.of(entry))));
+    while (replica.raftStep() || replica.logStep() || replica.applyStep()) {
+      assertTrue(forwarded.size() <= 4 + answers);
+    }
+    assertEquals(1, answers);
+    assertEquals(5, forwarded.size());
+  }
+
+  @Test
+  void lostOnesHoldUpTheOthersForASecond() {
+    pass(90);
+    assertEquals(4, forwarded.size());
+    pass(10);
+    assertEquals(8, forwarded.size());
+  }
+
+  @Test
+  void thoseThatWereNeverSentAreRefused() {
+    pass(1000);
+    int sent = forwarded.size();
+    assertTrue(sent < 50);
+    assertEquals(sent, Collections.frequency(failures, Failure.TIMEOUT));
+    assertEquals(50 - sent, Collections.frequency(failures, Failure.TOO_MANY_REQUESTS));
+  }
+}
