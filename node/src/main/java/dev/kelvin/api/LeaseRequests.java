@@ -113,6 +113,7 @@ public final class LeaseRequests {
     var times = member.get().leaseTimes();
     times.ask(
         new LeaseQuery(request.getID(), false),
+        true,
         exchange.executor(),
         new LeaseTimes.Answer() {
           @Override

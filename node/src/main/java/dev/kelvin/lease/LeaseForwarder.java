@@ -20,8 +20,9 @@ import java.util.function.Supplier;
 
 /**
  * Forwards lease queries to the leader. There is one call at a time, which contains many queries.
- * New queries wait for the next call. A query without an answer is sent again until its timeout.
- * This is safe, because repeating a query has no further effect.
+ * New queries wait for the next call, which only an urgent query or {@link #step} causes. A query
+ * without an answer is sent again until its timeout. This is safe, because repeating a query has no
+ * further effect.
  */
 public final class LeaseForwarder implements LeaseTimes {
   /** The interval at which {@link #step} must be called, in milliseconds. */
@@ -38,7 +39,8 @@ public final class LeaseForwarder implements LeaseTimes {
     void ask(long leader, List<LeaseQuery> asked, Lessor.Answer answer);
   }
 
-  private record Waiting(LeaseQuery ask, long deadline, Executor executor, Answer answer) {}
+  private record Waiting(
+      LeaseQuery ask, boolean urgent, long deadline, Executor executor, Answer answer) {}
 
   private final long self;
   private final Replica replica;
@@ -61,6 +63,9 @@ public final class LeaseForwarder implements LeaseTimes {
 
   /** The queries of the call in progress; empty if there is none. */
   private List<Waiting> asking = List.of();
+
+  /** Whether the waiting queries are to be sent as soon as possible. */
+  private boolean wanted;
 
   /** Whether the last call failed. Then {@link #step} makes the next one. */
   private boolean pausing;
@@ -88,15 +93,15 @@ public final class LeaseForwarder implements LeaseTimes {
   }
 
   @Override
-  public void ask(LeaseQuery ask, Executor asker, Answer answer) {
+  public void ask(LeaseQuery ask, boolean urgent, Executor asker, Answer answer) {
     if (closed) {
       asker.execute(() -> answer.refused(ApiError.STOPPED));
     } else if (count.incrementAndGet() > MAX_WAITING) {
       count.decrementAndGet();
       asker.execute(() -> answer.refused(ApiError.TOO_MANY_REQUESTS));
     } else {
-      arrived.add(new Waiting(ask, clock.getAsLong() + timeout, asker, answer));
-      if (due.compareAndSet(false, true)) {
+      arrived.add(new Waiting(ask, urgent, clock.getAsLong() + timeout, asker, answer));
+      if ((urgent || closed) && due.compareAndSet(false, true)) {
         executor.execute(this::dispatch);
       }
     }
@@ -138,6 +143,7 @@ public final class LeaseForwarder implements LeaseTimes {
     lessor.step();
     pausing = false;
     gather();
+    wanted = !waiting.isEmpty();
     refuse(
         clock.getAsLong(), replica.status().leader() == 0 ? ApiError.NO_LEADER : ApiError.TIMEOUT);
     dispatch();
@@ -146,6 +152,7 @@ public final class LeaseForwarder implements LeaseTimes {
   private void gather() {
     for (var next = arrived.poll(); next != null; next = arrived.poll()) {
       waiting.add(next);
+      wanted |= next.urgent;
     }
   }
 
@@ -160,7 +167,7 @@ public final class LeaseForwarder implements LeaseTimes {
       return;
     }
     long leader = replica.status().leader();
-    if (!asking.isEmpty() || pausing || waiting.isEmpty() || leader == 0) {
+    if (!asking.isEmpty() || pausing || !wanted || waiting.isEmpty() || leader == 0) {
       return;
     }
     var call = new ArrayList<Waiting>();
@@ -168,6 +175,7 @@ public final class LeaseForwarder implements LeaseTimes {
       call.add(waiting.poll());
     }
     asking = call;
+    wanted = !waiting.isEmpty();
     var asked = call.stream().map(Waiting::ask).toList();
     var answer =
         new Lessor.Answer() {

@@ -19,8 +19,12 @@ public interface LeaseTimes {
     void refused(ApiError refusal);
   }
 
-  /** Answers on one executor come in the order of their queries. A refusal may come earlier. */
-  void ask(LeaseQuery ask, Executor executor, Answer answer);
+  /**
+   * Answers on one executor come in the order of their queries. A refusal may come earlier.
+   *
+   * @param urgent false if the query may wait for others, up to {@link LeaseForwarder#PERIOD}
+   */
+  void ask(LeaseQuery ask, boolean urgent, Executor executor, Answer answer);
 
   /**
    * Sorts leases by the time at which they expire, if this node leads. Otherwise sorts them by ID.

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 /** The leases of a {@link FakeStore}. Every lease has its whole time left. */
 record FakeLeaseTimes(FakeReplica replica, FakeStore store) implements LeaseTimes {
   @Override
-  public void ask(LeaseQuery ask, Executor executor, Answer answer) {
+  public void ask(LeaseQuery ask, boolean urgent, Executor executor, Answer answer) {
     var lease = store.lease(ask.lease());
     long none = ask.renew() ? 0 : -1;
     executor.execute(

@@ -55,8 +55,13 @@ class LeaseForwarderTest {
   }
 
   private void ask(long lease) {
+    ask(lease, true);
+  }
+
+  private void ask(long lease, boolean urgent) {
     forwarder.ask(
         new LeaseQuery(lease, true),
+        urgent,
         asker,
         new LeaseTimes.Answer() {
           @Override
@@ -165,5 +170,24 @@ class LeaseForwarderTest {
     run();
     ask(3);
     assertEquals(List.of(ApiError.STOPPED, ApiError.STOPPED, ApiError.STOPPED), answers);
+  }
+
+  @Test
+  void renewalsThatAreNotUrgentWaitForTheNextStepOrAnUrgentOne() {
+    step();
+    ask(1, false);
+    assertTrue(calls.isEmpty());
+    ask(2);
+    assertEquals(List.of(1L, 2L), asked());
+    ask(3, false);
+    calls.poll().done();
+    ask(4, false);
+    assertTrue(calls.isEmpty());
+    step();
+    assertEquals(List.of(3L, 4L), asked());
+    ask(5, false);
+    step();
+    calls.poll().done();
+    assertEquals(List.of(5L), asked());
   }
 }

@@ -16,6 +16,7 @@ import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /** One stream of lease renewals. Several are processed at a time, and answered in order. */
 final class KeepAliveCall extends ServerCall.Listener<byte[]>
@@ -25,6 +26,13 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
    * further ones.
    */
   private static final int MAX_UNDER_WAY = 1024;
+
+  /**
+   * A client that renews after such a pause has a timer, and does not wait for the answer. Its
+   * renewal may wait for those of other clients, because each call to the leader costs much more
+   * than a renewal in it.
+   */
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final ServerCall<byte[], byte[]> call;
   private final Executor executor;
@@ -48,6 +56,9 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
 
   /** Ends the stream after these answers; null for none. */
   private ApiError denial;
+
+  /** Time of the last answer, on the scale of {@link System#nanoTime}; at first, of the start. */
+  private long answeredNanos = System.nanoTime();
 
   private boolean pausing;
   private boolean halfClosed;
@@ -146,6 +157,7 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
     var times = member.get().leaseTimes();
     times.ask(
         new LeaseQuery(lease, true),
+        System.nanoTime() - answeredNanos < PAUSE_NANOS,
         executor,
         new LeaseTimes.Answer() {
           @Override
@@ -164,6 +176,7 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
 
   private void answered() {
     underWay--;
+    answeredNanos = System.nanoTime();
     endIfDone();
     goOn();
   }
