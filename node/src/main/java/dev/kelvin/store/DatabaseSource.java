@@ -2,7 +2,9 @@ package dev.kelvin.store;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.proto.mvccpb.KeyValue;
+import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -209,13 +211,15 @@ final class DatabaseSource implements Source, AutoCloseable {
     if (version.value() != null) {
       return version;
     }
-    return new Version(
-        version.mod(),
-        version.sub(),
-        version.create(),
-        version.version(),
-        version.lease(),
-        RowFormat.eventPayload(events.row(version.mod(), version.sub())));
+    return version.with(RowFormat.eventPayload(events.row(version.mod(), version.sub())));
+  }
+
+  @Override
+  public List<Version> withValues(List<Version> versions) {
+    var rows = events.rows(versions);
+    return IntStream.range(0, rows.size())
+        .mapToObj(i -> versions.get(i).with(RowFormat.eventPayload(rows.get(i))))
+        .toList();
   }
 
   /** A version never changes, so it does not matter that the cache shows a later state. */

@@ -1,6 +1,9 @@
 package dev.kelvin.store;
 
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -62,7 +65,42 @@ final class EventLookup implements AutoCloseable {
     }
   }
 
-  /** Reads as much of such a row as fits into {@code start}. Returns the length of the row. */
+  /** As {@link #row}, for several versions. Scattered rows cost a quarter less together. */
+  List<byte[]> rows(List<Version> versions) {
+    if (versions.size() < RUN || areNeighbours(versions)) {
+      return versions.stream().map(version -> row(version.mod(), version.sub())).toList();
+    }
+    var keys = versions.stream().map(v -> RowFormat.event(v.mod(), v.sub())).toList();
+    try {
+      var rows = db.multiGetAsList(options, Collections.nCopies(keys.size(), events), keys);
+      // The lookup of a single row reports why it is missing.
+      return IntStream.range(0, keys.size())
+          .mapToObj(
+              i ->
+                  rows.get(i) != null
+                      ? rows.get(i)
+                      : row(versions.get(i).mod(), versions.get(i).sub()))
+          .toList();
+    } catch (RocksDBException e) {
+      throw new StoreException(e);
+    }
+  }
+
+  /** Whether most versions closely follow the one before. */
+  private static boolean areNeighbours(List<Version> versions) {
+    int following = 0;
+    for (int i = 1; i < versions.size(); i++) {
+      var last = versions.get(i - 1);
+      var next = versions.get(i);
+      following += follows(last.mod(), last.sub(), next.mod(), next.sub()) ? 1 : 0;
+    }
+    return 2 * following > versions.size();
+  }
+
+  /**
+   * Reads as much of the row of a version as fits into {@code start}. Returns the length of the
+   * row.
+   */
   int start(long mod, int sub, byte[] start) {
     var key = RowFormat.event(mod, sub);
     try {
@@ -82,7 +120,7 @@ final class EventLookup implements AutoCloseable {
    * meets the cause again and reports it.
    */
   private boolean reaches(long mod, int sub, byte[] key) {
-    run = fixed && follows(mod, sub) ? Math.min(run, RUN) + 1 : 0;
+    run = fixed && follows(lastMod, lastSub, mod, sub) ? Math.min(run, RUN) + 1 : 0;
     lastMod = mod;
     lastSub = sub;
     if (run < RUN) {
@@ -102,7 +140,7 @@ final class EventLookup implements AutoCloseable {
     return false;
   }
 
-  private boolean follows(long mod, int sub) {
+  private static boolean follows(long lastMod, int lastSub, long mod, int sub) {
     long distance = mod == lastMod ? sub - lastSub : mod - lastMod;
     return distance > 0 && distance <= STEPS;
   }

@@ -61,17 +61,18 @@ final class Ranges {
     long revision = request.getRevision() > 0 ? request.getRevision() : now;
     var response =
         RangeResponse.newBuilder().setHeader(ResponseHeader.newBuilder().setRevision(now));
+    var kvs = new KeyValues(source, request);
     long bytes = 0;
     try (var rows = new RangeRows(source, request, revision, maxKeys, Long.MAX_VALUE)) {
       for (var row = rows.next(); row != null; row = rows.next()) {
-        var kv = kv(source, request, row);
-        bytes += kv.getSerializedSize();
-        if (bytes > maxBytes && response.getKvsCount() > 0) {
+        bytes += kvs.add(row);
+        if (bytes > maxBytes && kvs.count() > 1) {
           return null;
         }
-        response.addKvs(kv);
       }
-      return rows.tooLong() ? null : response.setMore(rows.more()).setCount(rows.count()).build();
+      return rows.tooLong()
+          ? null
+          : response.addAllKvs(kvs.all()).setMore(rows.more()).setCount(rows.count()).build();
     }
   }
 
@@ -89,16 +90,16 @@ final class Ranges {
     long limit = request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
     var response =
         RangeResponse.newBuilder().setHeader(ResponseHeader.newBuilder().setRevision(now));
+    var kvs = new KeyValues(source, request);
     long bytes = 0;
     try (var scan = source.scan(request.getKey(), end(request.getRangeEnd()), revision)) {
-      while (scan.next()) {
-        if (bytes >= maxBytes || response.getKvsCount() == limit) {
-          response.setMore(true).addKvs(KeyValue.newBuilder().setKey(scan.key()));
-          break;
-        }
-        var kv = kv(source, request, new RangeRows.Row(scan.key(), scan.version()));
-        bytes += kv.getSerializedSize();
-        response.addKvs(kv);
+      boolean more = scan.next();
+      for (; more && bytes < maxBytes && kvs.count() < limit; more = scan.next()) {
+        bytes += kvs.add(new RangeRows.Row(scan.key(), scan.version()));
+      }
+      response.addAllKvs(kvs.all()).setMore(more);
+      if (more) {
+        response.addKvs(KeyValue.newBuilder().setKey(scan.key()));
       }
     }
     return new Outcome.Done(response.build());
@@ -107,13 +108,6 @@ final class Ranges {
   /** Returns a request for the same rows in key order. The request must have no limit. */
   static RangeRequest unsorted(RangeRequest request) {
     return request.toBuilder().clearSortOrder().clearSortTarget().build();
-  }
-
-  /** Converts a row for the response. */
-  static KeyValue kv(Source source, RangeRequest request, RangeRows.Row row) {
-    return request.getKeysOnly()
-        ? row.version().toKeyValue(row.key()).toBuilder().clearValue().build()
-        : source.withValue(source.cached(row.key(), row.version())).toKeyValue(row.key());
   }
 
   /** Returns whether a version passes the request's filters. */

@@ -1,6 +1,7 @@
 package dev.kelvin.store;
 
 import com.google.protobuf.ByteString;
+import java.util.List;
 
 /** A state of the store at which ranges and compares can be evaluated. */
 interface Source {
@@ -68,6 +69,11 @@ interface Source {
 
   /** Returns the version with its value, which may have to be read. */
   Version withValue(Version version);
+
+  /** As {@link #withValue}, for several versions without their values. */
+  default List<Version> withValues(List<Version> versions) {
+    return versions.stream().map(this::withValue).toList();
+  }
 
   /** Returns a key's version with its value if that is in memory, otherwise as it is. */
   default Version cached(ByteString key, Version version) {

@@ -1,7 +1,7 @@
 package dev.kelvin.store;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.MessageLite;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
@@ -9,8 +9,7 @@ import dev.kelvin.proto.etcdserverpb.ResponseHeader;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -40,7 +39,7 @@ public final class StreamedRange implements AutoCloseable {
   /** Size of rows after which one call of {@link #measure} ends, because it reads their values. */
   private static final int STEP_BYTES = 32 << 20;
 
-  /** Size of keys and values up to which {@link #measure} also reads the response. */
+  /** Size of keys and values up to which {@link #measure} also makes the second pass. */
   private static final int SHORT_BYTES = 1 << 20;
 
   private final Database database;
@@ -52,10 +51,13 @@ public final class StreamedRange implements AutoCloseable {
   private RangeRows rows;
   private RangeResponse frame;
 
-  /** The first keys and values of the second pass, if they were read before they are asked for. */
-  private final ArrayDeque<KeyValue> ready = new ArrayDeque<>();
+  /** The keys and values of the second pass that were read and not returned yet. */
+  private KeyValues ready;
 
-  /** Number of rows that are still to be read in the second pass. */
+  /** Size of these, as fields of the response. */
+  private int readyBytes;
+
+  /** Number of rows that are still to be returned in the second pass. */
   private long left;
 
   private long bytes;
@@ -78,6 +80,7 @@ public final class StreamedRange implements AutoCloseable {
     revision = request.getRevision() > 0 ? request.getRevision() : source.revision();
     // Without a limit, the total size does not depend on the order.
     rows = rows(request.getLimit() > 0 ? request : Ranges.unsorted(request));
+    ready = new KeyValues(source, request);
     database.add(this);
   }
 
@@ -96,12 +99,13 @@ public final class StreamedRange implements AutoCloseable {
   }
 
   /**
-   * Measures the next rows. The last calls also read a short response.
+   * Measures the next rows. The last calls also find the rows of a short response.
    *
-   * @return whether all rows are measured, and read if the response is short
+   * @return whether all rows are measured, and found if the response is short
    */
   public synchronized boolean measure() {
-    return step(() -> frame == null ? measureRows(STEP) && !isShort() : readRows());
+    return step(
+        () -> frame == null ? measureRows(STEP) && !isShort() : readRows(STEP, Long.MAX_VALUE));
   }
 
   /**
@@ -149,7 +153,7 @@ public final class StreamedRange implements AutoCloseable {
       }
       int size = size(row);
       left++;
-      bytes += CodedOutputStream.computeTagSize(KVS) + delimited(size);
+      bytes += KeyValues.fieldSize(KVS, size);
       largest = Math.max(largest, size);
     }
     return false;
@@ -160,41 +164,35 @@ public final class StreamedRange implements AutoCloseable {
     return left == 1 || bytes <= SHORT_BYTES;
   }
 
-  /** Reads the next rows of a short response. Returns whether all are read. */
-  private boolean readRows() {
-    for (int i = 0; i < STEP && ready.size() < left; i++) {
+  /**
+   * Reads the next rows of the second pass, until the scan pauses.
+   *
+   * @param wanted size of {@link #ready} after which no further row is read
+   * @return whether all rows are read
+   */
+  private boolean readRows(int count, long wanted) {
+    for (int i = 0; i < count && ready.count() < left && readyBytes < wanted; i++) {
       var row = rows.next();
       if (rows.paused()) {
         break;
       }
-      ready.add(Ranges.kv(source, request, row));
+      readyBytes += KeyValues.fieldSize(KVS, ready.add(row));
     }
-    return ready.size() == left;
+    return ready.count() == left;
   }
 
-  /** Returns the next key and value in the second pass, or null if the scan pauses before it. */
-  private KeyValue nextKv() {
-    if (!ready.isEmpty()) {
-      return ready.poll();
-    }
-    var row = rows.next();
-    return rows.paused() ? null : Ranges.kv(source, request, row);
+  private List<KeyValue> takeReady() {
+    var kvs = ready.all();
+    left -= kvs.size();
+    ready = new KeyValues(source, request);
+    readyBytes = 0;
+    return kvs;
   }
 
   /** Returns the size of a row in the response. */
   private int size(RangeRows.Row row) {
-    if (request.getKeysOnly() || row.version().value() != null) {
-      return Ranges.kv(source, request, row).getSerializedSize();
-    }
-    int bare = row.version().toKeyValue(row.key()).getSerializedSize();
-    int value = source.valueSize(row.version());
-    return value == 0
-        ? bare
-        : bare + CodedOutputStream.computeTagSize(KeyValue.VALUE_FIELD_NUMBER) + delimited(value);
-  }
-
-  private static int delimited(int size) {
-    return CodedOutputStream.computeUInt32SizeNoTag(size) + size;
+    var bare = row.version().with(ByteString.EMPTY).toKeyValue(row.key());
+    return KeyValues.size(bare, request.getKeysOnly() ? 0 : source.valueSize(row.version()));
   }
 
   /** Returns the response without its keys, or null before everything is measured. */
@@ -224,18 +222,10 @@ public final class StreamedRange implements AutoCloseable {
     }
     use();
     try {
-      var kvs = new ArrayList<MessageLite>();
-      int size = 0;
-      for (; left > 0 && size < wanted; left--) {
-        var kv = nextKv();
-        if (kv == null) {
-          break;
-        }
-        kvs.add(kv);
-        size += CodedOutputStream.computeMessageSize(KVS, kv);
-      }
+      readRows(Integer.MAX_VALUE, wanted);
+      var piece = new byte[readyBytes];
+      var kvs = takeReady();
       pause();
-      var piece = new byte[size];
       var out = CodedOutputStream.newInstance(piece);
       for (var kv : kvs) {
         out.writeMessage(KVS, kv);
@@ -257,11 +247,8 @@ public final class StreamedRange implements AutoCloseable {
     try {
       var answer = frame.toBuilder();
       while (left > 0) {
-        var kv = nextKv();
-        if (kv != null) {
-          answer.addKvs(kv);
-          left--;
-        }
+        readRows(STEP, Long.MAX_VALUE);
+        answer.addAllKvs(takeReady());
       }
       return answer.build();
     } catch (StoreException e) {

@@ -24,6 +24,10 @@ record Version(
     return new Version(mod, sub, 0, 0, 0, ByteString.EMPTY);
   }
 
+  Version with(ByteString read) {
+    return new Version(mod, sub, create, version, lease, read);
+  }
+
   boolean deleted() {
     return version == 0;
   }

@@ -29,6 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StreamedRangeTest {
   private final SimStoreDirectory directory = new SimStoreDirectory();
@@ -344,10 +346,40 @@ class StreamedRangeTest {
   }
 
   @Test
-  void aDamagedFileIsRememberedAsTheStoresFailure(@TempDir Path dir) throws Exception {
+  void valuesThatWereWrittenInAnotherOrderComeWithTheirKeys() {
+    // They take more than the cache, and more than one batch.
+    var expected = new TreeMap<String, String>();
+    for (int i = 0; i < 3000; i++) {
+      var key = "k%04d".formatted(i * 1009 % 3000);
+      expected.put(key, key.repeat(i % 400));
+      feed.add(put(key, expected.get(key)));
+    }
+    feed.apply();
+    store.flush();
+    var request = range("k", "l");
+    for (var outcome :
+        List.of(
+            store.range(request, false),
+            store.page(request, Long.MAX_VALUE),
+            read(store, request, 100_000))) {
+      var kvs = ((RangeResponse) ((Outcome.Done) outcome).response()).getKvsList();
+      assertEquals(
+          List.copyOf(expected.entrySet()),
+          kvs.stream()
+              .map(kv -> Map.entry(kv.getKey().toStringUtf8(), kv.getValue().toStringUtf8()))
+              .toList());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 10})
+  void aDamagedFileIsRememberedAsTheStoresFailure(int keys, @TempDir Path dir) throws Exception {
     var config = StoreConfig.sized(4 << 20, 4 << 20);
     try (var written = Store.open(FileStoreDirectory.open(dir), config)) {
-      new Feed(written).run(put("a", "x".repeat(100_000)));
+      var writes = new Feed(written);
+      for (int i = keys; i > 0; i--) {
+        writes.run(put("a" + i, "x".repeat(100_000)));
+      }
       written.flush();
     }
     Path largest;
@@ -362,8 +394,9 @@ class StreamedRangeTest {
     content[50_000]++;
     Files.write(largest, content);
     try (var damaged = Store.open(FileStoreDirectory.open(dir), config);
-        var listing = damaged.list(range("a", ""))) {
-      var e = assertThrows(StoreException.class, () -> measure(listing));
+        var listing = damaged.list(range("a", "b"))) {
+      measure(listing);
+      var e = assertThrows(StoreException.class, listing::whole);
       assertEquals(e, damaged.failure().orElseThrow());
     }
   }
