@@ -67,6 +67,16 @@ final class Proposer {
     }
   }
 
+  /** Whether {@link #releaseLarge} has something to do. */
+  boolean largeDue() {
+    return large.due();
+  }
+
+  /** The next {@link #dispatch} takes the large proposals for which there is room. */
+  void releaseLarge() {
+    large.release(fresh::add);
+  }
+
   /** Whether proposals wait for others to be applied. */
   boolean awaitsApplied() {
     return large.anyWaits();
@@ -81,11 +91,10 @@ final class Proposer {
 
   /** Whether {@link #dispatch} has something to do. */
   boolean due() {
-    return !fresh.isEmpty() || large.due();
+    return !fresh.isEmpty();
   }
 
   void dispatch(CallbackBatch answers) {
-    large.release(fresh::add);
     if (fresh.isEmpty()) {
       return;
     }

@@ -172,7 +172,7 @@ final class RaftLoop {
   }
 
   private int waitingProposals() {
-    return mailbox.proposals.size() + forwards.size();
+    return mailbox.proposals.size() + forwards.size() + (proposer.largeDue() ? 1 : 0);
   }
 
   /**
@@ -279,6 +279,8 @@ final class RaftLoop {
       }
       proposer.add(pending);
     }
+    // Only together with the others. Batches of large proposals alone would keep these waiting.
+    proposer.releaseLarge();
   }
 
   private void ticks(int ticks) {

@@ -213,7 +213,7 @@ public final class StreamedRange implements AutoCloseable {
   /**
    * Returns the next keys and values, as fields of the response.
    *
-   * @param wanted size in bytes after which no further key begins
+   * @param wanted size in bytes after which no further key begins, unless the response is short
    * @return null after the last key; an empty array if many keys were scanned and none was found
    */
   public synchronized byte[] next(int wanted) {

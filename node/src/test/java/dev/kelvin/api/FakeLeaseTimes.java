@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 record FakeLeaseTimes(FakeReplica replica, FakeStore store) implements LeaseTimes {
   @Override
   public void ask(LeaseQuery ask, boolean urgent, Executor executor, Answer answer) {
+    replica.lastLeaseQueryUrgent = urgent;
     var lease = store.lease(ask.lease());
     long none = ask.renew() ? 0 : -1;
     executor.execute(

@@ -33,6 +33,8 @@ public final class FakeReplica implements Replica {
   /** Of the last proposal. */
   public volatile byte[] lastPayload;
 
+  public volatile boolean lastLeaseQueryUrgent;
+
   /** Of the last proposal. */
   public volatile Principal lastClient;
 

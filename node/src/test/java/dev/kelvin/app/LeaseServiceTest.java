@@ -1,6 +1,7 @@
 package dev.kelvin.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -106,6 +107,27 @@ class LeaseServiceTest extends ServerTestBase {
       awaitEnd(client);
       assertEquals(Status.Code.OK, client.end.getCode());
     }
+  }
+
+  @Test
+  void onlyARenewalAfterAPauseMayWaitForOthers() throws Exception {
+    try (var client = new KeepAliveClient(address, false)) {
+      assertTrue(anyUrgent(client, 20), "a client that waits for each answer");
+      Thread.sleep(300);
+      assertFalse(anyUrgent(client, 1));
+    }
+  }
+
+  /** Renews until a renewal is urgent. A busy machine can make a pause between any two. */
+  private boolean anyUrgent(KeepAliveClient client, int renewals) throws Exception {
+    for (int i = 0; i < renewals; i++) {
+      client.renew(404);
+      assertEquals(404, client.answers.poll(10, TimeUnit.SECONDS).getID());
+      if (fake.replica.lastLeaseQueryUrgent) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static void awaitEnd(KeepAliveClient client) {

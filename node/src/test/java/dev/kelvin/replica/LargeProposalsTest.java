@@ -17,6 +17,7 @@ import dev.kelvin.store.Outcome;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -91,10 +92,15 @@ class LargeProposalsTest implements Replica.Completion {
     var entry = new Entry(1, 1, EntryKind.COMMAND, forwarded.getFirst());
     replica.receive(
         new PeerMessage.Consensus(new AppendRequest(LEADER, 1, 1, 0, 0, 1, List.of(entry))));
-    while (replica.raftStep() || replica.logStep() || replica.applyStep()) {
-      assertTrue(forwarded.size() <= 4 + answers);
+    while (replica.raftStep() || replica.logStep()) {
+      assertEquals(4, forwarded.size());
     }
+    var woken = new AtomicBoolean();
+    replica.mailbox().wokenBy(() -> woken.set(true));
+    replica.applyStep();
     assertEquals(1, answers);
+    assertTrue(woken.get(), "without waiting for a tick");
+    replica.raftStep();
     assertEquals(5, forwarded.size());
   }
 
