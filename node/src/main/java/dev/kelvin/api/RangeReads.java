@@ -9,7 +9,6 @@ import dev.kelvin.store.Outcome;
 import dev.kelvin.store.Reader;
 import java.time.Duration;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Answers range requests: from memory at once, from the disk on a thread of the pool, and with a
@@ -17,7 +16,8 @@ import java.util.function.Function;
  *
  * <p>Responses of more than {@value #COUNTED_BYTES} bytes take memory from a common budget until
  * clients have received them. So do shorter ones if the client leaves more than that unread. If too
- * little is left for a response, the request waits, and the range is read again later.
+ * little is left for a response, the request waits, and the range is read again later. While
+ * requests wait, the first read gives up as soon as its response would take memory.
  *
  * <p>Brief reads have their own threads. Their responses have a reserve, and wait behind those of
  * lists only if it is used up. The same holds for writes whose reads are brief.
@@ -34,14 +34,15 @@ final class RangeReads {
     long measure(Reader reader, long most, Effort effort);
   }
 
-  /**
-   * A read from the disk.
-   *
-   * @param work reads the response; returns null if it is too long for this kind of read
-   */
-  private record Read(RangeRequest request, Effort effort, Function<Reader, Outcome> work) {
+  /** Reads a response. Can return null if it is longer than {@code maxBytes}, or hard to find. */
+  private interface Work {
+    Outcome read(Reader reader, long maxBytes);
+  }
+
+  /** A read from the disk. */
+  private record Read(RangeRequest request, Effort effort, Work work) {
     static Read whole(RangeRequest request, Effort effort) {
-      return new Read(request, effort, reader -> reader.range(request, SHORT_BYTES, effort));
+      return new Read(request, effort, (reader, most) -> reader.range(request, most, effort));
     }
   }
 
@@ -116,7 +117,9 @@ final class RangeReads {
   /** Reads the first keys of a range, as {@link RequestHandler#page} describes it. */
   void page(RangeRequest request, long maxBytes, Exchange exchange) {
     fromDisk(
-        new Read(request, Effort.SHORT, reader -> reader.page(request, maxBytes)), exchange, 0);
+        new Read(request, Effort.SHORT, (reader, _) -> reader.page(request, maxBytes)),
+        exchange,
+        0);
   }
 
   /**
@@ -166,7 +169,13 @@ final class RangeReads {
   }
 
   private void answerFromDisk(Read read, Exchange exchange, long held) {
-    var outcome = read.work.apply(node.member().orElseThrow().reader());
+    boolean scarce = held == 0 && read.effort == Effort.SHORT && unsent.anyWaits();
+    var outcome =
+        read.work.read(node.member().orElseThrow().reader(), scarce ? COUNTED_BYTES : SHORT_BYTES);
+    if (outcome == null && scarce) {
+      await(read, exchange, Math.min(SHORT_BYTES, unsent.most()));
+      return;
+    }
     if (outcome == null && read.effort == Effort.BRIEF) {
       fromDisk(Read.whole(read.request, Effort.SHORT), exchange, held);
       return;
@@ -176,14 +185,20 @@ final class RangeReads {
       longReads.begin(read.request, exchange);
       return;
     }
-    long bytes = held > 0 ? held : counted(outcome, exchange, 0);
+    if (held > 0) {
+      long kept = Math.min(held, counted(outcome, exchange, COUNTED_BYTES));
+      exchange.executor().execute(() -> answer(exchange, outcome, () -> unsent.giveBack(kept)));
+      unsent.giveBack(held - kept);
+      return;
+    }
+    long bytes = counted(outcome, exchange, 0);
     if (bytes == 0) {
       exchange.executor().execute(() -> answer(read, exchange, outcome));
       return;
     }
     // Take the memory before the executor gets the response. Otherwise responses would pile up
     // there.
-    Runnable giveBack = held > 0 ? () -> unsent.giveBack(held) : tryTake(read.effort, bytes);
+    var giveBack = tryTake(read.effort, bytes);
     if (giveBack == null) {
       await(read, exchange, bytes);
     } else {

@@ -50,6 +50,10 @@ public final class ResponseMemory {
     return queue.isEmpty() && takeAhead(bytes, 0);
   }
 
+  synchronized boolean anyWaits() {
+    return !queue.isEmpty();
+  }
+
   /**
    * As {@link #tryTake}, but ahead of the requests that wait.
    *

@@ -113,4 +113,42 @@ class BriefReadsTest {
     waiting.runDue();
     assertEquals(List.of(), waiting.answers());
   }
+
+  @Test
+  void aListThatWaitsBehindAnotherIsReadOnce() {
+    var list = Feed.range("object/", "object0");
+    var unread = range(list);
+    response(unread);
+    var waiting = range(list);
+    // The only thread for lists takes them in order, and this one needs no memory.
+    var few = Feed.range("lock/", "lock0");
+    response(range(few));
+    long before = store.meter().ranges();
+
+    var behind = range(list);
+    assertEquals(1, response(range(few)).getCount());
+    unread.whenLeft.run();
+    response(waiting);
+    waiting.whenLeft.run();
+
+    assertEquals(LISTED_KEYS, response(behind).getKvsCount());
+    assertEquals(3, store.meter().ranges() - before, "the few keys, and each of the two lists");
+  }
+
+  @Test
+  void aListThatHasWaitedKeepsOnlyTheMemoryOfItsResponse() {
+    var list = Feed.range("object/", "object0");
+    var unread = range(list);
+    response(unread);
+    var quarter = list.toBuilder().setLimit(LISTED_KEYS / 4).build();
+    var waiting = List.of(range(quarter), range(quarter));
+    response(range(Feed.range("lock/", "lock0")));
+
+    unread.whenLeft.run();
+    response(waiting.getFirst());
+    waiting.getFirst().whenLeft.run();
+    response(waiting.getLast());
+
+    assertEquals(LISTED_KEYS / 4, response(range(quarter)).getKvsCount());
+  }
 }
