@@ -10,6 +10,7 @@ import dev.kelvin.replica.Replica.Failure;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 
 /**
  * Passes this node's proposals to the leader, which may be this node itself. A proposal is sent
@@ -61,20 +62,26 @@ final class Proposer {
     large = new LargeProposals(requests);
   }
 
-  void add(Pending pending) {
-    if (!large.offer(pending)) {
-      fresh.add(pending);
+  /**
+   * Takes proposals for the next {@link #dispatch}, and the large ones for which there is room.
+   * These never come alone, because their batches would keep the others waiting.
+   */
+  void take(Queue<Pending> arrived, int most) {
+    for (int i = 0; i < most; i++) {
+      var pending = arrived.poll();
+      if (pending == null) {
+        break;
+      }
+      if (!large.offer(pending)) {
+        fresh.add(pending);
+      }
     }
+    large.release(fresh::add);
   }
 
-  /** Whether {@link #releaseLarge} has something to do. */
+  /** Whether {@link #take} would find room for a large proposal. */
   boolean largeDue() {
     return large.due();
-  }
-
-  /** The next {@link #dispatch} takes the large proposals for which there is room. */
-  void releaseLarge() {
-    large.release(fresh::add);
   }
 
   /** Whether proposals wait for others to be applied. */

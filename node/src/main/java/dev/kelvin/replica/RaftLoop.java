@@ -272,15 +272,7 @@ final class RaftLoop {
    */
   private void takeProposals() {
     syncsWhenTaken = logLoop.syncs();
-    for (int i = 0; i < MAX_BATCH; i++) {
-      var pending = mailbox.proposals.poll();
-      if (pending == null) {
-        break;
-      }
-      proposer.add(pending);
-    }
-    // Only together with the others. Batches of large proposals alone would keep these waiting.
-    proposer.releaseLarge();
+    proposer.take(mailbox.proposals, MAX_BATCH);
   }
 
   private void ticks(int ticks) {

@@ -22,6 +22,9 @@ final class EventLookup implements AutoCloseable {
   /** Number of neighbours in a row after which an iterator pays. */
   private static final int RUN = 4;
 
+  /** Number of rows from which a lookup of all together pays. */
+  private static final int MIN_BATCH = 4;
+
   /** Most removed events that a step passes. */
   private static final int REMOVED = 64;
 
@@ -67,7 +70,7 @@ final class EventLookup implements AutoCloseable {
 
   /** As {@link #row}, for several versions. Scattered rows cost a quarter less together. */
   List<byte[]> rows(List<Version> versions) {
-    if (versions.size() < RUN || areNeighbours(versions)) {
+    if (versions.size() < MIN_BATCH || areNeighbours(versions)) {
       return versions.stream().map(version -> row(version.mod(), version.sub())).toList();
     }
     var keys = versions.stream().map(v -> RowFormat.event(v.mod(), v.sub())).toList();
