@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
@@ -218,8 +219,9 @@ class ThreeNodesIT {
             .formatted(Kubernetes.RELEASE, Kubernetes.OPERATOR_NAMESPACE));
   }
 
+  /** By their names, because an evicted pod may not have been created again yet. */
   private static void awaitReadyPods() {
-    for (var pod : cluster.pods().keySet()) {
+    for (var pod : List.of("demo-0", "demo-1", "demo-2")) {
       Await.until(pod + " is ready", PATIENCE, () -> cluster.readyPod(pod), uid -> uid != null);
     }
   }
