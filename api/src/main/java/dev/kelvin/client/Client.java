@@ -126,7 +126,7 @@ public final class Client implements AutoCloseable {
       Method<Q, A> method, Q request, Duration limit) {
     var bytes = request.toByteArray();
     long deadline = System.nanoTime() + limit.toNanos();
-    token = token(method, null, deadline);
+    token = firstToken(method, deadline);
     long backOff = FIRST_BACK_OFF;
     while (true) {
       try {
@@ -163,7 +163,8 @@ public final class Client implements AutoCloseable {
   }
 
   /**
-   * Starts a streaming call on a connection of its own.
+   * Starts a streaming call on a connection of its own. A login has a time limit of its own. If no
+   * endpoint answers the login, a call that needs no leader goes on without a token.
    *
    * @param first the first request
    * @param last whether the first request is also the last one
@@ -172,7 +173,17 @@ public final class Client implements AutoCloseable {
   public <Q extends MessageLite, A extends MessageLite> Exchange<Q, A> open(
       Method<Q, A> method, Q first, boolean last) {
     // The errors of a stream come too late for another login, so each stream has a new token.
-    token = token(method, token, System.nanoTime() + patience.toNanos());
+    NoEndpointException failedLogin = null;
+    try {
+      token = token(token);
+    } catch (NoEndpointException e) {
+      if (method.needsLeader()) {
+        throw e;
+      }
+      token = "";
+      failedLogin = e;
+    }
+    var withoutToken = Optional.ofNullable(failedLogin);
     return carryThrough(
         true,
         patience.toNanos(),
@@ -180,7 +191,7 @@ public final class Client implements AutoCloseable {
           connection.begin(method, token, 0, deadline);
           connection.send(first.toByteArray(), last, deadline);
           this.connection = null;
-          return new Exchange<>(method, connection, endpoint);
+          return new Exchange<>(method, connection, endpoint, withoutToken);
         });
   }
 
@@ -204,12 +215,12 @@ public final class Client implements AutoCloseable {
    * Returns the token for a call. A login needs a leader. A call that needs none goes on without a
    * token if there was no login in half of its time.
    */
-  private String token(Method<?, ?> method, String refused, long deadline) {
+  private String firstToken(Method<?, ?> method, long deadline) {
     if (method.needsLeader()) {
-      return token(refused, deadline);
+      return token(null, deadline);
     }
     try {
-      return token(refused, deadline - (deadline - System.nanoTime()) / 2);
+      return token(null, deadline - (deadline - System.nanoTime()) / 2);
     } catch (NoEndpointException e) {
       return "";
     }

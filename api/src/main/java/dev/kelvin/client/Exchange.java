@@ -1,8 +1,10 @@
 package dev.kelvin.client;
 
 import com.google.protobuf.MessageLite;
+import dev.kelvin.error.ApiError;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -24,10 +26,18 @@ public final class Exchange<Q extends MessageLite, A extends MessageLite> implem
   private final Connection connection;
   private final Endpoint endpoint;
 
-  Exchange(Method<Q, A> method, Connection connection, Endpoint endpoint) {
+  /** Why the call has no token, although the client has credentials. */
+  private final Optional<NoEndpointException> failedLogin;
+
+  Exchange(
+      Method<Q, A> method,
+      Connection connection,
+      Endpoint endpoint,
+      Optional<NoEndpointException> failedLogin) {
     this.method = method;
     this.connection = connection;
     this.endpoint = endpoint;
+    this.failedLogin = failedLogin;
   }
 
   public Endpoint endpoint() {
@@ -41,10 +51,17 @@ public final class Exchange<Q extends MessageLite, A extends MessageLite> implem
    * @throws IOException if the connection is lost; the message continues a sentence that begins
    *     with the name of the endpoint
    * @throws ServerException if the server has ended the call with an error
+   * @throws NoEndpointException if the call needs a token, and no endpoint answered the login
    */
   public A next() throws IOException {
-    var message = connection.nextWhileAlive(SILENT, DEAD);
-    return message == null ? null : Client.parsed(method, message);
+    try {
+      var message = connection.nextWhileAlive(SILENT, DEAD);
+      return message == null ? null : Client.parsed(method, message);
+    } catch (ServerException e) {
+      throw failedLogin.isPresent() && ApiError.needsLogin(e.getMessage(), "")
+          ? failedLogin.get()
+          : e;
+    }
   }
 
   /**

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -222,6 +223,30 @@ class LoginTest {
       assertThrows(NoEndpointException.class, () -> client.call(Method.PUT, PUT));
     }
     assertEquals(0, puts.get());
+  }
+
+  @Test
+  void aStreamThatNeedsATokenReportsWhyTheLoginFailed() {
+    hasLeader = false;
+    var patience = Duration.ofSeconds(1);
+    try (var client =
+            new Client(List.of(endpoint()), patience, Optional.empty(), Optional.of(USER));
+        var snapshot = client.open(Method.SNAPSHOT, SnapshotRequest.getDefaultInstance(), true)) {
+      var e = assertThrows(NoEndpointException.class, snapshot::next);
+      assertTrue(e.getMessage().endsWith("says \"etcdserver: no leader\""), e::getMessage);
+    }
+  }
+
+  @Test
+  void theLoginOfAStreamMayTakeMoreThanHalfOfTheTimeLimit() throws Exception {
+    open = new CountDownLatch(1);
+    CompletableFuture.delayedExecutor(2100, TimeUnit.MILLISECONDS).execute(open::countDown);
+    var patience = Duration.ofSeconds(4);
+    try (var client =
+            new Client(List.of(endpoint()), patience, Optional.empty(), Optional.of(USER));
+        var snapshot = client.open(Method.SNAPSHOT, SnapshotRequest.getDefaultInstance(), true)) {
+      assertEquals(1, snapshot.next().getRemainingBytes());
+    }
   }
 
   @Test
