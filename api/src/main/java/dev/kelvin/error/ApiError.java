@@ -205,6 +205,8 @@ public record ApiError(int code, String text) {
           "kelvin: this node waits to be bootstrapped or joined and serves no requests yet");
   public static final ApiError STARTING =
       new ApiError(UNAVAILABLE, "kelvin: this node opens its data and serves no requests yet");
+  public static final ApiError DISK_FULL =
+      new ApiError(UNAVAILABLE, "kelvin: the disk of this node is full; ask another node");
   public static final ApiError REMOVED =
       new ApiError(
           UNAVAILABLE, "kelvin: this node was removed from its cluster and serves no requests");
@@ -226,7 +228,8 @@ public record ApiError(int code, String text) {
       new ApiError(INTERNAL, "kelvin: internal error, see the node's log");
 
   private static final Set<String> NOT_CARRIED_OUT =
-      Stream.of(NO_LEADER, TOO_MANY_REQUESTS, STOPPED, LEARNER, WAITING, STARTING, REMOVED)
+      Stream.of(
+              NO_LEADER, TOO_MANY_REQUESTS, STOPPED, LEARNER, WAITING, STARTING, DISK_FULL, REMOVED)
           .map(ApiError::text)
           .collect(Collectors.toUnmodifiableSet());
 

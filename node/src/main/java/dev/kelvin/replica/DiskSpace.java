@@ -28,6 +28,7 @@ public final class DiskSpace {
   private final boolean[] waits = new boolean[Waiting.values().length];
   private volatile boolean belowReserve;
   private volatile boolean anyWaits;
+  private volatile boolean entriesWait;
 
   /** Whether commands that add data must be refused. */
   public boolean isShort() {
@@ -37,6 +38,11 @@ public final class DiskSpace {
   /** Whether a write is waiting for disk space now. */
   boolean anyWaits() {
     return anyWaits;
+  }
+
+  /** Whether the log or the store is waiting for disk space now. */
+  boolean entriesWait() {
+    return entriesWait;
   }
 
   /**
@@ -54,5 +60,6 @@ public final class DiskSpace {
       any |= wait;
     }
     anyWaits = any;
+    entriesWait = waits[Waiting.LOG.ordinal()] || waits[Waiting.STORE.ordinal()];
   }
 }

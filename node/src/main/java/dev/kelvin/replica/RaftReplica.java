@@ -32,6 +32,7 @@ public final class RaftReplica implements Replica, Transport.Receiver {
   private final PendingProposals requests;
   private final Reads reads;
   private final ReplicaMeter meter;
+  private final SpaceAdmission admission;
   private final RaftLoop raftLoop;
   private final LogLoop logLoop;
   private final ApplyLoop applyLoop;
@@ -75,7 +76,7 @@ public final class RaftReplica implements Replica, Transport.Receiver {
     meter = new ReplicaMeter(requests::count);
     reads = new Reads(config.maxReads(), random.nextLong(), meter);
     this.transport = transport;
-    var admission = new SpaceAdmission(space, codec);
+    admission = new SpaceAdmission(space, codec);
     background =
         new BackgroundLoop(
             config,
@@ -190,6 +191,13 @@ public final class RaftReplica implements Replica, Transport.Receiver {
       executor.execute(() -> completion.done(new Outcome.Failed(refusal)));
       return;
     }
+    // Deletes go on, because they free space and locks even if they get no answer.
+    if (lagsForLackOfSpace()
+        && admission.refuses(
+            codec.encode(kind, config.member(), config.incarnation(), 0, client, payload))) {
+      executor.execute(() -> completion.failed(Failure.DISK_FULL));
+      return;
+    }
     boolean membership =
         kind == CommandKind.MEMBER && MemberChangeCodec.decode(payload).changesMembership();
     var pending =
@@ -208,6 +216,18 @@ public final class RaftReplica implements Replica, Transport.Receiver {
     } else if (raftLoop.stopped()) {
       refuse(pending, Failure.STOPPING);
     }
+  }
+
+  /**
+   * Whether the others go on without this member, because its disk is full. A request that waits
+   * for this member to apply an entry would then time out.
+   */
+  private boolean lagsForLackOfSpace() {
+    if (!space.entriesWait()) {
+      return false;
+    }
+    var status = status();
+    return status.leader() != status.member() && status.applied() < status.commit();
   }
 
   /** Fails a proposal that is in no log, unless the raft loop has failed it already. */
@@ -236,7 +256,9 @@ public final class RaftReplica implements Replica, Transport.Receiver {
       return;
     }
     var read = new Reads.Read(executor, barrier, raftLoop.now() + config.requestTimeoutTicks());
-    if (!reads.admit()) {
+    if (lagsForLackOfSpace()) {
+      executor.execute(() -> barrier.failed(Failure.DISK_FULL));
+    } else if (!reads.admit()) {
       executor.execute(() -> barrier.failed(Failure.TOO_MANY_REQUESTS));
     } else if (!mailbox.reads.offer(read)) {
       reads.giveBack();

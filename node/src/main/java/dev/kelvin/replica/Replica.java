@@ -53,6 +53,8 @@ public interface Replica {
     TOO_MANY_REQUESTS(ApiError.TOO_MANY_REQUESTS),
     /** Certainly not carried out: it would add data, and the leader's disk is short of space. */
     NO_SPACE(ApiError.NO_SPACE),
+    /** Certainly not carried out: this follower can apply nothing until its disk has space. */
+    DISK_FULL(ApiError.DISK_FULL),
     /** The request may have been carried out, or may not. */
     TIMEOUT(ApiError.TIMEOUT),
     /** Certainly not carried out: no leader accepted the request, or this member's writes hang. */

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
+import dev.kelvin.client.Client;
+import dev.kelvin.client.Endpoint;
+import dev.kelvin.client.Method;
 import dev.kelvin.proto.etcdserverpb.CompactionRequest;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
@@ -18,8 +21,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes whose disks fill up, by their own writes and from outside, and empty again. */
@@ -41,7 +46,7 @@ class DiskTroubleIT {
   @TempDir Path dir;
 
   @Test
-  void leadersShortOfSpaceRefuseWritesOrHandOverAndFullFollowersOnlyLag() throws Exception {
+  void leadersShortOfSpaceRefuseWritesOrHandOverAndFullFollowersTurnClientsAway() throws Exception {
     var disks = new ArrayList<Tmpfs>();
     try {
       for (var name : List.of("n1", "n2", "n3")) {
@@ -126,6 +131,7 @@ class DiskTroubleIT {
     long ahead = leader.status().getRaftIndex();
     assertTrue(
         follower.status().getRaftAppliedIndex() < ahead, "a full follower cannot have kept up");
+    clientsGoElsewhere(follower, leader);
     disks.get(full).free();
     follower.await(
         "catches up without a restart",
@@ -133,6 +139,29 @@ class DiskTroubleIT {
         () -> follower.status().getRaftAppliedIndex() >= ahead);
     follower.awaitOutput("the log has disk space again");
     follower.awaitOutput("the store has disk space again");
+  }
+
+  private static void clientsGoElsewhere(NodeProcess full, NodeProcess leader) {
+    for (var call :
+        List.<Executable>of(
+            () -> full.kv().put(put("refused")), () -> full.kv().range(Kv.range("served")))) {
+      assertEquals(
+          "UNAVAILABLE: kelvin: the disk of this node is full; ask another node",
+          assertThrows(StatusRuntimeException.class, call).getMessage());
+    }
+    assertEquals(0, leader.kv().range(Kv.range("refused")).getCount());
+    var endpoints =
+        Stream.of(full, leader).map(node -> Endpoint.parse(node.clientAddress())).toList();
+    try (var client = new Client(endpoints, Client.PATIENCE)) {
+      client.call(Method.PUT, put("elsewhere"));
+    }
+    assertThrows(
+        StatusRuntimeException.class,
+        () -> full.kv().withDeadlineAfter(1, TimeUnit.SECONDS).deleteRange(delete("elsewhere")));
+    leader.await(
+        "deletes the key",
+        PATIENCE,
+        () -> leader.kv().range(Kv.range("elsewhere")).getCount() == 0);
   }
 
   @Test
