@@ -85,6 +85,8 @@ final class Rehearsal {
       rehearse(there, line.split(" "));
     }
     rehearse(there, "gte", "key");
+    // The stub has no TLS, so only the first half of a handshake is recorded.
+    rehearse("https://" + there, "get", "key", "--timeout", "2s");
     rehearse("127.0.0.1:1", "get", "key", "--timeout", "50ms");
   }
 
