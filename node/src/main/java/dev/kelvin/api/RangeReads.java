@@ -174,17 +174,25 @@ final class RangeReads {
         read.work.read(node.member().orElseThrow().reader(), scarce ? COUNTED_BYTES : SHORT_BYTES);
     if (outcome == null && scarce) {
       await(read, exchange, Math.min(SHORT_BYTES, unsent.most()));
-      return;
+    } else if (outcome == null) {
+      readLonger(read, exchange, held);
+    } else {
+      handOver(read, exchange, outcome, held);
     }
-    if (outcome == null && read.effort == Effort.BRIEF) {
+  }
+
+  /** Goes on with more effort after a read has given up. */
+  private void readLonger(Read read, Exchange exchange, long held) {
+    if (read.effort == Effort.BRIEF) {
       fromDisk(Read.whole(read.request, Effort.SHORT), exchange, held);
-      return;
-    }
-    if (outcome == null) {
+    } else {
       unsent.giveBack(held);
       longReads.begin(read.request, exchange);
-      return;
     }
+  }
+
+  /** Passes a response from the pool to the executor of its exchange, or waits for memory. */
+  private void handOver(Read read, Exchange exchange, Outcome outcome, long held) {
     if (held > 0) {
       long kept = Math.min(held, counted(outcome, exchange, COUNTED_BYTES));
       exchange.executor().execute(() -> answer(exchange, outcome, () -> unsent.giveBack(kept)));
