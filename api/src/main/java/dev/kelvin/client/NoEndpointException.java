@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
  */
 public final class NoEndpointException extends RuntimeException {
   private static final long serialVersionUID = 1;
+  private static final String PREFIX = "no endpoint answered: ";
 
   /**
    * @param happened the last failure of each endpoint, in the order in which the endpoints were
@@ -16,9 +17,14 @@ public final class NoEndpointException extends RuntimeException {
    */
   NoEndpointException(Map<Endpoint, String> happened) {
     super(
-        "no endpoint answered: "
+        PREFIX
             + happened.entrySet().stream()
                 .map(e -> e.getKey() + " " + e.getValue())
                 .collect(Collectors.joining(", ")));
+  }
+
+  /** Each endpoint and its last failure, for a client that has asked only some of the endpoints. */
+  public String failures() {
+    return getMessage().substring(PREFIX.length());
   }
 }

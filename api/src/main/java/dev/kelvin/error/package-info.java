@@ -1,2 +1,2 @@
-/** The errors of the API. Nodes return them, and clients compare their texts. */
+/** The errors of the API, whose texts clients compare, and the reasons why files cannot be used. */
 package dev.kelvin.error;

@@ -1,5 +1,6 @@
 package dev.kelvin.tls;
 
+import dev.kelvin.error.FileErrors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +43,7 @@ public record Pem(String source, String text) {
     try {
       return new Pem(file.toString(), Files.readString(file, StandardCharsets.ISO_8859_1));
     } catch (IOException e) {
-      throw new IOException("cannot read " + file + " (" + e + ")", e);
+      throw new IOException("cannot read " + file + ": " + FileErrors.reason(file, e), e);
     }
   }
 

@@ -169,7 +169,12 @@ public final class Commands {
               Command.group(
                   "snapshot",
                   "Saves and checks snapshots.",
-                  command("save", "FILE", Snapshots::save, "Writes all data to a file."),
+                  command(
+                      "save",
+                      "FILE",
+                      Snapshots::save,
+                      "Writes all data to a file.",
+                      "To restore it: kelvin server --bootstrap --from-snapshot FILE"),
                   ofNode("status", "Checks a snapshot file and shows what is in it.")),
               Command.group(
                   "auth",

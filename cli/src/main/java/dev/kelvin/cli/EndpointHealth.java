@@ -83,7 +83,9 @@ final class EndpointHealth {
       read(client);
       var status = client.call(Method.STATUS, StatusRequest.getDefaultInstance());
       problem = String.join("; ", status.getErrorsList());
-    } catch (NoEndpointException | ServerException e) {
+    } catch (NoEndpointException e) {
+      problem = e.failures();
+    } catch (ServerException e) {
       problem = e.getMessage();
     }
     long micros = (System.nanoTime() - begin) / 1000;

@@ -4,6 +4,7 @@ import dev.kelvin.client.Exchange;
 import dev.kelvin.client.Method;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.commandline.Given;
+import dev.kelvin.error.FileErrors;
 import dev.kelvin.proto.etcdserverpb.SnapshotRequest;
 import dev.kelvin.proto.etcdserverpb.SnapshotResponse;
 import java.io.FileOutputStream;
@@ -27,39 +28,50 @@ final class Snapshots {
 
   static int save(Given given, Session session) throws IOException {
     var file = Path.of(given.parameter(0)).toAbsolutePath();
+    if (Files.isDirectory(file)) {
+      throw new FailedException(Exit.FAILURE, file + " is a directory; give the name of a file");
+    }
     // Another command can save to the same file at the same time, so each has its own part.
     var own = Long.toHexString(ThreadLocalRandom.current().nextLong());
     var part = file.resolveSibling(file.getFileName() + "." + own + ".part");
     // This is for Ctrl-C.
     part.toFile().deleteOnExit();
+    long size;
     try {
-      long size = 0;
-      for (int failed = 0; size == 0; ) {
-        try (var exchange =
-            session.client().open(Method.SNAPSHOT, SnapshotRequest.getDefaultInstance(), true)) {
-          size = receive(exchange, part, session);
-        } catch (Lost e) {
-          session.progress("");
-          // A transfer can take longer than the timeout, so each endpoint gets its turn anyway.
-          if (++failed <= session.endpoints().size()) {
-            session.say(e.getMessage() + ", beginning anew");
-          } else if (session.left().isZero()) {
-            throw new FailedException(Exit.NO_ENDPOINT, e.getMessage());
-          } else {
-            session.pause();
-          }
-          session.client().moveOn();
-        }
-      }
+      size = download(part, session);
       move(part, file);
-      session.progress("");
-      session.println(
-          session.form(Session.Form.PLAIN) == Session.Form.JSON
-              ? new Json().string("file", file.toString()).number("size", size).toString()
-              : "Snapshot saved at " + given.parameter(0) + ", " + Bytes.size(size));
-      return Exit.OK;
+    } catch (IOException e) {
+      throw new FailedException(
+          Exit.FAILURE, "cannot write " + file + ": " + FileErrors.reason(part, e));
     } finally {
-      Files.deleteIfExists(part);
+      session.progress("");
+      part.toFile().delete();
+    }
+    session.println(
+        session.form(Session.Form.PLAIN) == Session.Form.JSON
+            ? new Json().string("file", file.toString()).number("size", size).toString()
+            : "Snapshot saved at " + given.parameter(0) + ", " + Bytes.size(size));
+    return Exit.OK;
+  }
+
+  /** Asks one endpoint after the other until one has sent the whole snapshot. Returns its size. */
+  private static long download(Path part, Session session) throws IOException {
+    for (int failed = 1; ; failed++) {
+      try (var exchange =
+          session.client().open(Method.SNAPSHOT, SnapshotRequest.getDefaultInstance(), true)) {
+        return receive(exchange, part, session);
+      } catch (Lost e) {
+        session.progress("");
+        // A transfer can take longer than the timeout, so each endpoint gets its turn anyway.
+        if (failed <= session.endpoints().size()) {
+          session.say(e.getMessage() + ", beginning anew");
+        } else if (session.left().isZero()) {
+          throw new FailedException(Exit.NO_ENDPOINT, e.getMessage());
+        } else {
+          session.pause();
+        }
+        session.client().moveOn();
+      }
     }
   }
 

@@ -76,7 +76,7 @@ final class StatusCommand {
       var status = client.call(Method.STATUS, StatusRequest.getDefaultInstance());
       return new Found(endpoint, status, null);
     } catch (NoEndpointException e) {
-      return new Found(endpoint, null, e.getMessage());
+      return new Found(endpoint, null, e.failures());
     } catch (ServerException e) {
       return new Found(endpoint, null, endpoint + " says: " + session.words(e));
     }

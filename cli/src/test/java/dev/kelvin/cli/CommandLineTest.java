@@ -78,8 +78,7 @@ class CommandLineTest {
         "get a --endpoints https://b | --endpoints: \"https://b\" should look like HOST:PORT",
         "get a --cert x | --cert needs --key",
         "get a --key x | --key needs --cert",
-        "get a --cacert /nowhere | cannot read /nowhere (java.nio.file.NoSuchFileException:"
-            + " /nowhere)",
+        "get a --cacert /nowhere | cannot read /nowhere: No such file or directory",
         "get a --timeout 5 | --timeout: must be a duration as 500ms, 5s or 1m, got \"5\"",
         "get a --timeout 999999999m | --timeout: must be a duration as 500ms, 5s or 1m, got"
             + " \"999999999m\"",
@@ -272,8 +271,8 @@ class CommandLineTest {
     assertEquals(Exit.NO_ENDPOINT, run("status", "--endpoints", endpoints, "--timeout", "1s"));
     assertEquals(
         List.of(
-            "kelvin: no endpoint answered: 127.0.0.1:" + one + " refused the connection",
-            "kelvin: no endpoint answered: 127.0.0.1:" + other + " refused the connection"),
+            "kelvin: 127.0.0.1:" + one + " refused the connection",
+            "kelvin: 127.0.0.1:" + other + " refused the connection"),
         err().lines().toList());
     assertEquals("", out());
   }

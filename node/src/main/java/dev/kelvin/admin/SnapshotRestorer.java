@@ -69,7 +69,12 @@ public final class SnapshotRestorer {
       summary = Storage.restore(directory, settings, clusterId, self, from);
     } catch (BadSnapshotFileException | NoSpaceException | UncheckedIOException e) {
       directory.clear(self.incarnation());
-      throw new StartException("cannot found a cluster from a snapshot: " + e.getMessage(), e);
+      var remedy =
+          e instanceof NoSpaceException
+              ? "; the disk needs twice the size of the snapshot, and the reserve"
+              : "";
+      throw new StartException(
+          "cannot found a cluster from a snapshot: " + e.getMessage() + remedy, e);
     }
     var header = summary.header();
     LOG.infof(

@@ -28,6 +28,7 @@ import dev.kelvin.tls.TlsFailure;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.handler.codec.http2.Http2Exception;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.List;
@@ -131,6 +132,9 @@ final class AdminCommand {
         console.say(node + " closed the connection at once: does it need https://?");
       } else if (silent) {
         console.say("no answer from " + node + ": " + reason(e.getCause(), tls.isPresent()));
+      } else if (isOtherService(status)) {
+        console.say(
+            node + " does not know this request: is this the peer port (--listen-peer) of a node?");
       } else {
         console.say(node + " says: " + status.getDescription());
       }
@@ -138,6 +142,13 @@ final class AdminCommand {
     } finally {
       channel.shutdownNow();
     }
+  }
+
+  /** Whether the port has other gRPC services, or speaks HTTP/1.1 with or without TLS. */
+  private static boolean isOtherService(Status status) {
+    return status.getCode() == Status.Code.UNIMPLEMENTED
+        || status.getCause() instanceof Http2Exception
+        || String.valueOf(status.getDescription()).startsWith("Failed ALPN negotiation");
   }
 
   private static String reason(Throwable failure, boolean tls) {

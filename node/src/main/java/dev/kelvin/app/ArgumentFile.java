@@ -1,6 +1,7 @@
 package dev.kelvin.app;
 
 import dev.kelvin.commandline.UsageException;
+import dev.kelvin.error.FileErrors;
 import java.io.IOException;
 import java.io.StreamTokenizer;
 import java.io.StringReader;
@@ -40,7 +41,7 @@ final class ArgumentFile {
         words.add(tokens.sval);
       }
     } catch (IOException e) {
-      throw new UsageException("cannot read " + file + " (" + e + ")");
+      throw new UsageException("cannot read " + file + ": " + FileErrors.reason(file, e));
     }
     return words.build();
   }

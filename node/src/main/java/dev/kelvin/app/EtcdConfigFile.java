@@ -1,5 +1,6 @@
 package dev.kelvin.app;
 
+import dev.kelvin.error.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -32,7 +33,8 @@ final class EtcdConfigFile {
     try {
       content = new Load(LoadSettings.builder().build()).loadFromString(OptionSources.text(file));
     } catch (IOException e) {
-      throw new OptionException("--config-file: cannot read " + file + " (" + e + ")");
+      throw new OptionException(
+          "--config-file: cannot read " + file + ": " + FileErrors.reason(file, e));
     } catch (YamlEngineException e) {
       // The message shows the place in several lines.
       var problem = e.getMessage().strip().replaceAll("\\s+", " ");

@@ -2,6 +2,7 @@ package dev.kelvin.app;
 
 import dev.kelvin.cli.SavedText;
 import dev.kelvin.cli.Variables;
+import dev.kelvin.error.FileErrors;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
@@ -149,7 +150,8 @@ final class OptionSources {
     try {
       properties.load(new StringReader(text(file)));
     } catch (IOException | IllegalArgumentException e) {
-      throw new OptionException(spelling + ": cannot read " + file + " (" + e + ")");
+      throw new OptionException(
+          spelling + ": cannot read " + file + ": " + FileErrors.reason(file, e));
     }
     var values = new EnumMap<ServerOption, Value>(ServerOption.class);
     for (var property : new TreeMap<>(properties).entrySet()) {

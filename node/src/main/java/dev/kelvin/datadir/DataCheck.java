@@ -1,6 +1,8 @@
 package dev.kelvin.datadir;
 
+import dev.kelvin.error.FileErrors;
 import dev.kelvin.log.CorruptLogException;
+import dev.kelvin.store.NoSpaceException;
 import dev.kelvin.store.StoreException;
 import dev.kelvin.store.UnknownFormatException;
 import java.io.IOException;
@@ -63,7 +65,7 @@ public final class DataCheck {
     try (var files = Files.list(part)) {
       return files.noneMatch(f -> f.getFileName().toString().endsWith(".seg"));
     } catch (IOException e) {
-      throw new StartException("cannot read %s: %s".formatted(part, e), e);
+      throw StartException.cannot("read", part, e);
     }
   }
 
@@ -75,7 +77,7 @@ public final class DataCheck {
       // An earlier version created this part without an owner, so there is nothing to compare.
       return;
     } catch (IOException e) {
-      throw new StartException("cannot read %s: %s".formatted(part.resolve(OWNER), e), e);
+      throw StartException.cannot("read", part.resolve(OWNER), e);
     }
     if (!owner.equals("%016x".formatted(identity.incarnation()))) {
       throw new StartException(
@@ -99,13 +101,15 @@ public final class DataCheck {
   public static <T> T open(Path part, Supplier<T> opening) {
     try {
       return opening.get();
+    } catch (NoSpaceException e) {
+      throw refusal(part, "the disk is full; free some space or enlarge it, and start again", e);
     } catch (StoreException e) {
-      // A full disk or a missing permission is no reason to give up the data.
+      // A missing permission is no reason to give up the data.
       throw refusal(part, e.getMessage() + "; if a file is damaged, " + REMEDY, e);
     } catch (CorruptLogException | UnknownFormatException | IllegalStateException e) {
       throw refusal(part, e.getMessage(), e);
     } catch (UncheckedIOException e) {
-      throw refusal(part, e.getCause().toString(), e);
+      throw refusal(part, FileErrors.reason(part, e.getCause()), e);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.kelvin.datadir;
 
+import dev.kelvin.error.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -66,7 +67,7 @@ public final class DataDirectory implements AutoCloseable {
     } catch (IOException e) {
       throw new StartException(
           "cannot use data directory %s: %s; give this node a directory that it may write, with --data-dir"
-              .formatted(path, e),
+              .formatted(path, FileErrors.reason(path, e)),
           e);
     }
   }
@@ -114,7 +115,7 @@ public final class DataDirectory implements AutoCloseable {
       }
       return new DataDirectory(path, channel, lock);
     } catch (IOException e) {
-      throw new StartException("cannot look at data directory " + path + ": " + e, e);
+      throw StartException.cannot("look at data directory", path, e);
     }
   }
 
@@ -147,7 +148,7 @@ public final class DataDirectory implements AutoCloseable {
     try {
       return Files.getFileStore(path);
     } catch (IOException e) {
-      throw new StartException("cannot find the file system of " + path + ": " + e, e);
+      throw StartException.cannot("find the file system of", path, e);
     }
   }
 
@@ -212,7 +213,7 @@ public final class DataDirectory implements AutoCloseable {
       Files.move(next, path.resolve(IDENTITY), StandardCopyOption.ATOMIC_MOVE);
       sync(path);
     } catch (IOException e) {
-      throw new StartException("cannot write the identity into " + path + ": " + e, e);
+      throw StartException.cannot("write the identity into", path, e);
     }
   }
 
@@ -231,7 +232,7 @@ public final class DataDirectory implements AutoCloseable {
         sync(above);
       }
     } catch (IOException e) {
-      throw new StartException("cannot sync the directories above " + path + ": " + e, e);
+      throw StartException.cannot("sync the directories above", path, e);
     }
   }
 
@@ -253,7 +254,7 @@ public final class DataDirectory implements AutoCloseable {
       DataCheck.own(raft(), incarnation);
       DataCheck.own(store(), incarnation);
     } catch (IOException e) {
-      throw new StartException("cannot write into " + path + ": " + e, e);
+      throw StartException.cannot("write into", path, e);
     }
   }
 
@@ -270,7 +271,7 @@ public final class DataDirectory implements AutoCloseable {
         }
       }
     } catch (IOException e) {
-      throw new StartException("cannot clear " + path + ": " + e, e);
+      throw StartException.cannot("clear", path, e);
     }
   }
 
@@ -308,7 +309,7 @@ public final class DataDirectory implements AutoCloseable {
       lock.release();
       lockFile.close();
     } catch (IOException e) {
-      throw new StartException("cannot unlock " + path + ": " + e, e);
+      throw StartException.cannot("unlock", path, e);
     }
   }
 }

@@ -55,7 +55,7 @@ public final class Storage {
     try {
       usable = directory.disk().getUsableSpace();
     } catch (IOException e) {
-      throw new StartException("cannot measure the disk of " + directory.path() + ": " + e, e);
+      throw StartException.cannot("measure the disk of", directory.path(), e);
     }
     if (usable < needed) {
       throw new DiskFullException(

@@ -331,7 +331,9 @@ public final class RaftGroup implements AutoCloseable {
     try {
       store.flush();
     } catch (NoSpaceException e) {
-      LOG.warnf("disk full: what the store could not write is taken from the log again (%s)", e);
+      LOG.warnf(
+          "disk full: what the store could not write is taken from the log again (%s)",
+          e.getMessage());
     }
     store.close();
     log.close();

@@ -1,5 +1,6 @@
 package dev.kelvin.log;
 
+import dev.kelvin.error.FileErrors;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,7 +34,8 @@ public final class FileDisk implements Disk {
         force(this.directory.getParent());
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot create " + directory + ": " + e, e);
+      throw new UncheckedIOException(
+          "cannot create " + directory + ": " + FileErrors.reason(directory, e), e);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.kelvin.login;
 
+import dev.kelvin.error.FileErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -106,7 +107,7 @@ record JwtKeys(Key signing, Key checking) {
     try {
       return Files.readAllBytes(file);
     } catch (IOException e) {
-      throw new IOException("cannot read " + file + " (" + e + ")", e);
+      throw new IOException("cannot read " + file + ": " + FileErrors.reason(file, e), e);
     }
   }
 }

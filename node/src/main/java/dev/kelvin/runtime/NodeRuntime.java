@@ -138,8 +138,14 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
     this.nodeLog = new NodeLog(config.name(), this::cluster, this::memberId, this::clusterChanged);
     if (config.bootstrap() && identity().isMember()) {
       throw new StartException(
-          "--bootstrap refused: %s already holds member %016x of cluster %016x; to restart it, leave --bootstrap away"
-              .formatted(config.dataDirectory(), memberId(), clusterId()));
+          "--bootstrap refused: %s already holds member %016x of cluster %016x; %s"
+              .formatted(
+                  config.dataDirectory(),
+                  memberId(),
+                  clusterId(),
+                  config.restoration().isPresent()
+                      ? "to restore a snapshot, use an empty directory"
+                      : "to restart it, leave --bootstrap away"));
     }
     var service =
         new AdminService(

@@ -1,5 +1,6 @@
 package dev.kelvin.store;
 
+import dev.kelvin.error.FileErrors;
 import dev.kelvin.store.SnapshotHeader.FileEntry;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -156,7 +157,8 @@ public final class SnapshotFile {
     } catch (NoSuchFileException e) {
       throw new BadSnapshotFileException("there is no file " + file, e);
     } catch (IOException e) {
-      throw new BadSnapshotFileException("cannot " + what.formatted(file) + ": " + e, e);
+      throw new BadSnapshotFileException(
+          "cannot " + what.formatted(file) + ": " + FileErrors.reason(file, e), e);
     }
   }
 

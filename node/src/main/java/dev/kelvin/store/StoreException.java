@@ -32,7 +32,7 @@ public final class StoreException extends RuntimeException {
                 + later.group()
                 + ")"
                 + UnknownFormatException.REMEDY)
-        : new StoreException(cause);
+        : Database.failure(cause);
   }
 
   private static String text(RocksDBException cause) {

@@ -1,5 +1,6 @@
 package dev.kelvin.transport;
 
+import dev.kelvin.error.FileErrors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +32,8 @@ record Revocations(Collection<? extends CRL> lists) {
         return new Revocations(lists);
       }
     } catch (IOException e) {
-      throw new IOException("cannot read " + file.get() + " (" + e + ")", e);
+      throw new IOException(
+          "cannot read " + file.get() + ": " + FileErrors.reason(file.get(), e), e);
     } catch (CertificateException | CRLException e) {
       throw new IOException(file.get() + ": the revocation list is damaged: " + e.getMessage(), e);
     }

@@ -1,5 +1,6 @@
 package dev.kelvin.transport;
 
+import dev.kelvin.error.FileErrors;
 import dev.kelvin.tls.Pem;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -114,7 +115,7 @@ public record SelfSigned(CredentialFiles files, List<String> hosts, Duration val
           next, Pem.write(label, content), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
       Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
-      throw new IOException("cannot write " + file + " (" + e + ")", e);
+      throw new IOException("cannot write " + file + ": " + FileErrors.reason(file, e), e);
     }
   }
 }

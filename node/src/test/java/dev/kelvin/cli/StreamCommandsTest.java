@@ -188,6 +188,14 @@ class StreamCommandsTest {
     assertEquals(Exit.OK, run(node, "snapshot", "save", file.toString()), err::toString);
     assertEquals("data", Files.readString(file));
 
+    var nowhere = dir.resolve("none/saved.db");
+    assertEquals(Exit.FAILURE, run(node, "snapshot", "save", nowhere.toString()));
+    assertTrue(
+        err.toString().contains("cannot write " + nowhere + ": No such file or directory"),
+        err::toString);
+    assertEquals(Exit.FAILURE, run(node, "snapshot", "save", dir.toString()));
+    assertTrue(err.toString().contains(dir + " is a directory"), err::toString);
+
     refusals.set(Integer.MAX_VALUE);
     assertEquals(Exit.NO_ENDPOINT, run(node, "snapshot", "save", file.toString(), "--timeout=1s"));
   }

@@ -359,8 +359,7 @@ class CommandLineIT {
       assertEquals(1, status.exit());
       assertTrue(status.out().contains("no answer"), status.out());
       assertEquals(
-          "kelvin: no endpoint answered: " + leader.clientAddress() + " refused the connection",
-          status.err().strip());
+          "kelvin: " + leader.clientAddress() + " refused the connection", status.err().strip());
     } finally {
       watch.destroyForcibly();
       leader.start().awaitReady();

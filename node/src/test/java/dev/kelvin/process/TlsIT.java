@@ -143,6 +143,14 @@ class TlsIT {
     }
   }
 
+  @Test
+  void anAdminCommandToAnotherPortNamesTheRightOne() throws Exception {
+    for (var address : List.of(node.clientAddress(), node.httpAddress())) {
+      var admin = KelvinCommand.of(node).run(asApplication("admin", "status", "--node", address));
+      assertTrue(admin.err().contains("is this the peer port"), admin.err());
+    }
+  }
+
   /** The client offers HTTP/2, too, as curl and Prometheus do. */
   @Test
   void theClientPortAnswersRequestsForTheHttpPort() throws Exception {

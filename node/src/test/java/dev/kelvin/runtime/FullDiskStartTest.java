@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.admin.NodeAdmin;
 import dev.kelvin.datadir.DiskFullException;
+import dev.kelvin.datadir.StartException;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.process.Tmpfs;
@@ -80,6 +81,23 @@ class FullDiskStartTest {
       assertEquals(0, node.clusterId());
       disk.free();
       awaitCluster(node);
+    }
+  }
+
+  @Test
+  void aMemberThatCannotStartAsksForSpaceAndKeepsItsData() throws Exception {
+    long cluster;
+    try (var node = start(true)) {
+      cluster = node.clusterId();
+    }
+    disk.fill(0);
+    var refusal = assertThrows(StartException.class, () -> start(false)).getMessage();
+    assertTrue(
+        refusal.endsWith("the disk is full; free some space or enlarge it, and start again"),
+        refusal);
+    disk.free();
+    try (var node = start(false)) {
+      assertEquals(cluster, node.clusterId());
     }
   }
 

@@ -171,6 +171,7 @@ class SnapshotFileTest {
   @Test
   void missingAndForeignFilesAreRefusedWithTheReason() throws Exception {
     assertEquals("there is no file " + dir.resolve("none"), refusal(dir.resolve("none")));
+    assertEquals("cannot read " + dir + ": Is a directory", refusal(dir));
     var empty = file("empty", new byte[0]);
     assertEquals(empty + " is incomplete: it is empty", refusal(empty));
     for (var other : List.of("KEL", "apiVersion: v1\nkind: ConfigMap\n")) {

@@ -1,0 +1,36 @@
+package dev.kelvin.error;
+
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Objects;
+
+/** Tells people why a file cannot be used. For the usual reasons, Java has only a class name. */
+public final class FileErrors {
+  private FileErrors() {}
+
+  /**
+   * Returns the reason in the words of the operating system.
+   *
+   * @param named the file that the message names already; another one comes before the reason
+   */
+  public static String reason(Path named, Exception e) {
+    if (!(e instanceof FileSystemException failure)) {
+      return Objects.requireNonNullElseGet(e.getMessage(), e::toString);
+    }
+    var file = failure.getFile();
+    boolean same = file == null || Path.of(file).toAbsolutePath().equals(named.toAbsolutePath());
+    return same ? reason(failure) : file + ": " + reason(failure);
+  }
+
+  private static String reason(FileSystemException e) {
+    return switch (e) {
+      case NoSuchFileException _ -> "No such file or directory";
+      case AccessDeniedException _ -> "Permission denied";
+      case FileAlreadyExistsException _ -> "File exists";
+      default -> Objects.requireNonNullElseGet(e.getReason(), e::toString);
+    };
+  }
+}
