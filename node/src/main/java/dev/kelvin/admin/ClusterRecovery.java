@@ -1,6 +1,7 @@
 package dev.kelvin.admin;
 
 import dev.kelvin.config.StorageSettings;
+import dev.kelvin.datadir.DataCheck;
 import dev.kelvin.datadir.DataDirectory;
 import dev.kelvin.datadir.Identity;
 import dev.kelvin.datadir.Storage;
@@ -34,7 +35,10 @@ public final class ClusterRecovery {
    */
   public static void complete(
       DataDirectory directory, StorageSettings settings, Identity identity) {
-    try (var store = Storage.openStore(FileStoreDirectory.open(directory.store()), settings);
+    try (var store =
+            DataCheck.open(
+                directory.store(),
+                () -> Storage.openStore(FileStoreDirectory.open(directory.store()), settings));
         var log = Storage.openLog(new FileDisk(directory.raft()), settings)) {
       if (store.cluster().id() != identity.recovering()) {
         RaftReplica.align(log, store.applied());

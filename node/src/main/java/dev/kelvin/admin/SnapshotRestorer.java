@@ -70,9 +70,7 @@ public final class SnapshotRestorer {
     } catch (BadSnapshotFileException | NoSpaceException | UncheckedIOException e) {
       directory.clear(self.incarnation());
       var remedy =
-          e instanceof NoSpaceException
-              ? "; the disk needs twice the size of the snapshot, and the reserve"
-              : "";
+          e instanceof NoSpaceException ? "; the disk needs twice the size of the snapshot" : "";
       throw new StartException(
           "cannot found a cluster from a snapshot: " + e.getMessage() + remedy, e);
     }

@@ -11,6 +11,7 @@ import dev.kelvin.raft.RaftConfig;
 import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.store.CommandCodec;
 import dev.kelvin.store.CommandKind;
+import dev.kelvin.store.GrowthCheck;
 import dev.kelvin.store.MemberChangeCodec;
 import dev.kelvin.store.Outcome;
 import dev.kelvin.store.Position;
@@ -32,7 +33,6 @@ public final class RaftReplica implements Replica, Transport.Receiver {
   private final PendingProposals requests;
   private final Reads reads;
   private final ReplicaMeter meter;
-  private final SpaceAdmission admission;
   private final RaftLoop raftLoop;
   private final LogLoop logLoop;
   private final ApplyLoop applyLoop;
@@ -76,7 +76,7 @@ public final class RaftReplica implements Replica, Transport.Receiver {
     meter = new ReplicaMeter(requests::count);
     reads = new Reads(config.maxReads(), random.nextLong(), meter);
     this.transport = transport;
-    admission = new SpaceAdmission(space, codec);
+    var admission = new SpaceAdmission(space, codec);
     background =
         new BackgroundLoop(
             config,
@@ -193,8 +193,8 @@ public final class RaftReplica implements Replica, Transport.Receiver {
     }
     // Deletes go on, because they free space and locks even if they get no answer.
     if (lagsForLackOfSpace()
-        && admission.refuses(
-            codec.encode(kind, config.member(), config.incarnation(), 0, client, payload))) {
+        && GrowthCheck.adds(
+            codec, codec.encode(kind, config.member(), config.incarnation(), 0, client, payload))) {
       executor.execute(() -> completion.failed(Failure.DISK_FULL));
       return;
     }

@@ -105,7 +105,7 @@ public final class SnapshotFile {
             long room = Files.getFileStore(directory).getUsableSpace();
             if (header.contentBytes() > room) {
               throw new BadSnapshotFileException(
-                  "%s takes %d MiB and the disk has %d MiB left"
+                  "%s takes %d MiB and the disk has %d MiB left; it needs twice the size of the snapshot"
                       .formatted(file, header.contentBytes() >> 20, room >> 20));
             }
           }

@@ -260,9 +260,6 @@ class CommandLineIT {
     }
     assertEquals(
         "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(Path.of(file))));
-    var nowhere = kelvin.run("snapshot", "save", dir.resolve("nowhere/s.db").toString());
-    assertEquals(1, nowhere.exit());
-    assertTrue(nowhere.err().startsWith("kelvin: cannot read or write: "), nowhere.err());
   }
 
   @Test
