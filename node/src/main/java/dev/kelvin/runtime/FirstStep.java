@@ -6,40 +6,59 @@ import dev.kelvin.admin.ManagedNode;
 import dev.kelvin.admin.NodeAdmin;
 import dev.kelvin.config.NodeConfig;
 import dev.kelvin.datadir.DiskFullException;
+import dev.kelvin.datadir.Identity;
 import dev.kelvin.datadir.Ids;
+import dev.kelvin.datadir.StartException;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerChannels;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
 /** Founds or joins a cluster when a node starts with an empty disk, if its options say so. */
 final class FirstStep {
   private static final Logger LOG = Logger.getLogger("kelvin.member");
 
+  /** Interval at which a node without disk space tries again. */
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
   private final ManagedNode node;
   private final NodeConfig config;
   private final NodeAdmin admin;
   private final AdminClient others;
   private final PeerChannels channels;
-  private final Consumer<Runnable> later;
+  private final AdminTasks tasks;
 
-  /**
-   * @param later carries out a change of the node after a pause
-   */
   FirstStep(
       ManagedNode node,
       NodeConfig config,
       NodeAdmin admin,
       AdminClient others,
       PeerChannels channels,
-      Consumer<Runnable> later) {
+      AdminTasks tasks) {
     this.node = node;
     this.config = config;
     this.admin = admin;
     this.others = others;
     this.channels = channels;
-    this.later = later;
+    this.tasks = tasks;
+  }
+
+  /**
+   * @throws StartException if the options ask a member to found a cluster
+   */
+  static void check(NodeConfig config, Identity identity) {
+    if (config.bootstrap() && identity.isMember()) {
+      throw new StartException(
+          "--bootstrap refused: %s already holds member %016x of cluster %016x; %s"
+              .formatted(
+                  config.dataDirectory(),
+                  identity.memberId(),
+                  identity.clusterId(),
+                  config.restoration().isPresent()
+                      ? "to restore a snapshot, use an empty directory"
+                      : "to restart it, leave --bootstrap away"));
+    }
   }
 
   /** Returns false if the options say nothing. The node then waits for a command. */
@@ -88,7 +107,8 @@ final class FirstStep {
   }
 
   private void repeat(Runnable step) {
-    later.accept(
+    tasks.offerAfter(
+        RETRY,
         () -> {
           try {
             step.run();

@@ -26,7 +26,6 @@ import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerChannels;
 import dev.kelvin.peer.PeerMeters;
 import dev.kelvin.proto.care.StatusResponse;
-import dev.kelvin.proto.peer.JoinRequest;
 import dev.kelvin.proto.peer.JoinResponse;
 import dev.kelvin.space.LowSpaceHandover;
 import dev.kelvin.store.ClusterState;
@@ -36,18 +35,12 @@ import io.grpc.Status;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jboss.logging.Logger;
@@ -60,12 +53,6 @@ import org.jboss.logging.Logger;
 public final class NodeRuntime extends NodeView implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger("kelvin.member");
 
-  /** Limit for waiting calls that change this node. */
-  private static final int MAX_ADMIN_TASKS = 32;
-
-  /** Interval at which a node without disk space tries again to found or join a cluster. */
-  private static final int RETRY_SECONDS = 1;
-
   private final Consumer<Throwable> fatal;
   private final DataDirectory directory;
   private final NodeLog nodeLog;
@@ -74,22 +61,11 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
   private final EventLoopGroup loops =
       new NioEventLoopGroup(1, new DefaultThreadFactory("kelvin-raft", true));
 
-  /** Runs changes of this node itself, one at a time. They may block. */
-  private final ExecutorService adminTasks =
-      new ThreadPoolExecutor(
-          1,
-          1,
-          0,
-          TimeUnit.SECONDS,
-          new ArrayBlockingQueue<>(MAX_ADMIN_TASKS),
-          daemon("kelvin-admin"));
-
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(daemon("kelvin-admin-timer"));
+  private final AdminTasks tasks = new AdminTasks();
   private final PeerChannels channels = new PeerChannels(config.peerTls());
   private final AdminClient others = new AdminClient(channels, loops);
-  private final Reconfiguration changes = new Reconfiguration(this::running, others, timer);
-  private final Invitations invitations = new Invitations(this::cluster, others, timer);
+  private final Reconfiguration changes = new Reconfiguration(this::running, others, tasks.timer);
+  private final Invitations invitations = new Invitations(this::cluster, others, tasks.timer);
   private final LeaderAddresses leaders =
       new LeaderAddresses(this::leading, this::cluster, others::status);
   private final PeerMeters peerMeters = new PeerMeters();
@@ -102,10 +78,6 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
 
   /** Completes with the first linearizable read since the start. */
   private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
-
-  private static ThreadFactory daemon(String name) {
-    return Thread.ofPlatform().name(name).daemon().factory();
-  }
 
   /**
    * Starts a node. Returns when it serves or waits.
@@ -136,24 +108,14 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
     this.fatal = fatal;
     this.restorer = new SnapshotRestorer(this, directory, config.storage());
     this.nodeLog = new NodeLog(config.name(), this::cluster, this::memberId, this::clusterChanged);
-    if (config.bootstrap() && identity().isMember()) {
-      throw new StartException(
-          "--bootstrap refused: %s already holds member %016x of cluster %016x; %s"
-              .formatted(
-                  config.dataDirectory(),
-                  memberId(),
-                  clusterId(),
-                  config.restoration().isPresent()
-                      ? "to restore a snapshot, use an empty directory"
-                      : "to restart it, leave --bootstrap away"));
-    }
+    FirstStep.check(config, identity());
     var service =
         new AdminService(
             new StatusReport(this, directory, config)::status,
             this::cluster,
             changes,
             admin,
-            adminTasks);
+            tasks.executor);
     this.delivery =
         new MessageDelivery(new PeerAdmission(this::identity, this::cluster), this::replica);
     this.peerPort =
@@ -182,19 +144,9 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
         completeRecovery();
       }
       run(open(identity()));
-    } else if (!firstStep().take()) {
+    } else if (!new FirstStep(this, config, admin, others, channels, tasks).take()) {
       sayWaiting("found an empty disk");
     }
-  }
-
-  private FirstStep firstStep() {
-    return new FirstStep(
-        this,
-        config,
-        admin,
-        others,
-        channels,
-        step -> timer.schedule(() -> later(step), RETRY_SECONDS, TimeUnit.SECONDS));
   }
 
   private void sayWaiting(String why) {
@@ -250,18 +202,6 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
   }
 
   @Override
-  public Member founder() {
-    return new Member(
-        Ids.random(),
-        config.name(),
-        List.of(config.advertisedAddresses().peerUrl()),
-        List.of(config.advertisedAddresses().clientUrl()),
-        false,
-        incarnation(),
-        MemberRegistration.FORMAT);
-  }
-
-  @Override
   public synchronized void ask(List<PeerAddress> members) {
     if (phase instanceof Phase.Waiting(var identity)) {
       Storage.makeRoom(directory, config.storage());
@@ -271,16 +211,6 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
     } else if (phase instanceof Phase.Joining(_, var joiner)) {
       joiner.members(members);
     }
-  }
-
-  private JoinRequest joinRequest() {
-    return JoinRequest.newBuilder()
-        .setIncarnation(incarnation())
-        .setName(config.name())
-        .addPeerUrls(config.advertisedAddresses().peerUrl())
-        .addClientUrls(config.advertisedAddresses().clientUrl())
-        .setFormat(MemberRegistration.FORMAT)
-        .build();
   }
 
   /** Gives a node that joins a new incarnation, because the cluster no longer admits this one. */
@@ -385,7 +315,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
     phase = new Phase.Running(identity, opened, registration, spaceHandover);
     opened.start(identity);
     registration.start();
-    spaceHandover.start(timer);
+    spaceHandover.start(tasks.timer);
   }
 
   private void askForSpace(long member, Consumer<Optional<Boolean>> answer) {
@@ -400,7 +330,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
     nodeLog.noStream(member, ChannelSecurity.reason(why));
     var self = identity();
     if (PeerAdmission.saysRemoved(why, self.memberId())) {
-      later(() -> removed(self));
+      tasks.offer(() -> removed(self));
     }
   }
 
@@ -412,17 +342,9 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
   private void clusterChanged(ClusterState now) {
     var self = identity();
     if (now.removed().contains(self.memberId())) {
-      timer.schedule(() -> later(() -> removed(self)), removalMillis(), TimeUnit.MILLISECONDS);
+      tasks.offerAfter(Duration.ofMillis(removalMillis()), () -> removed(self));
     } else if (phase instanceof Phase.Running running) {
       running.registration().clusterChanged();
-    }
-  }
-
-  private void later(Runnable step) {
-    try {
-      adminTasks.execute(step);
-    } catch (RejectedExecutionException e) {
-      LOG.debug("busy or stopping: the others say it again");
     }
   }
 
@@ -545,8 +467,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
         running.group().close();
       }
     }
-    adminTasks.shutdown();
-    timer.shutdownNow();
+    tasks.close();
     loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     directory.close();
     LOG.infof("%s: stopped", config.name());

@@ -5,11 +5,16 @@ import dev.kelvin.admin.ManagedNode;
 import dev.kelvin.config.NodeConfig;
 import dev.kelvin.config.ReplicationSettings;
 import dev.kelvin.datadir.Identity;
+import dev.kelvin.datadir.Ids;
 import dev.kelvin.group.RaftGroup;
+import dev.kelvin.membership.MemberRegistration;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.membership.Reconfiguration;
+import dev.kelvin.proto.peer.JoinRequest;
 import dev.kelvin.replica.RaftReplica;
 import dev.kelvin.store.ClusterState;
+import dev.kelvin.store.Member;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -66,6 +71,28 @@ abstract class NodeView implements Node, ManagedNode {
   @Override
   public String version() {
     return config.version();
+  }
+
+  @Override
+  public Member founder() {
+    return new Member(
+        Ids.random(),
+        config.name(),
+        List.of(config.advertisedAddresses().peerUrl()),
+        List.of(config.advertisedAddresses().clientUrl()),
+        false,
+        incarnation(),
+        MemberRegistration.FORMAT);
+  }
+
+  JoinRequest joinRequest() {
+    return JoinRequest.newBuilder()
+        .setIncarnation(incarnation())
+        .setName(config.name())
+        .addPeerUrls(config.advertisedAddresses().peerUrl())
+        .addClientUrls(config.advertisedAddresses().clientUrl())
+        .setFormat(MemberRegistration.FORMAT)
+        .build();
   }
 
   @Override
