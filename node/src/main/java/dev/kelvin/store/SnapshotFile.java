@@ -90,9 +90,10 @@ public final class SnapshotFile {
 
   /**
    * Verifies the whole file, and writes the files of the database durably into a new directory.
+   * After a failure, the caller must delete what was written.
    *
-   * @throws BadSnapshotFileException as {@link #check}, or when there is not enough space; the
-   *     caller must then delete what was written
+   * @throws BadSnapshotFileException as {@link #check}, or when a file cannot be written
+   * @throws NoSpaceException when the files are larger than the free space
    */
   static Summary extract(Path file, Path directory) {
     return read(
@@ -104,8 +105,8 @@ public final class SnapshotFile {
             Files.createDirectory(directory);
             long room = Files.getFileStore(directory).getUsableSpace();
             if (header.contentBytes() > room) {
-              throw new BadSnapshotFileException(
-                  "%s takes %d MiB and the disk has %d MiB left; it needs twice the size of the snapshot"
+              throw new NoSpaceException(
+                  "%s takes %d MiB and the disk has %d MiB left"
                       .formatted(file, header.contentBytes() >> 20, room >> 20));
             }
           }

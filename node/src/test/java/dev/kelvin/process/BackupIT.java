@@ -274,6 +274,20 @@ class BackupIT {
   }
 
   @Test
+  void aDiskThatIsTooSmallForTheFileSaysHowLargeItMustBe() throws Exception {
+    var file = save(cluster.nodes.getFirst(), "large.db");
+    try (var disk = Tmpfs.mount(dir.resolve("s1"), 16);
+        var node = new NodeProcess(dir, "s1")) {
+      disk.fill(Files.size(file) / 2);
+      node.start("--bootstrap", "--from-snapshot", file.toString());
+      assertEquals(1, node.awaitExit());
+      assertTrue(
+          node.output().contains("MiB left; the disk needs twice the size of the snapshot"),
+          node.output());
+    }
+  }
+
+  @Test
   void anAlarmThatStoodStandsInTheNewClusterUntilItIsDisarmed() throws Exception {
     var node = cluster.nodes.getFirst();
     var old =
