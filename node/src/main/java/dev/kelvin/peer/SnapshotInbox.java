@@ -208,6 +208,8 @@ final class SnapshotInbox {
         } catch (IOException e) {
           place.discard(directory.toString());
           throw e;
+        } finally {
+          receiver.get().snapshotOffered(message, kept != null);
         }
       }
       owner = this;

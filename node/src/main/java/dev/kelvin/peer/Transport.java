@@ -41,6 +41,9 @@ public interface Transport {
 
     void receive(PeerMessage message);
 
+    /** Learns whether the disk has space for a snapshot that the leader begins to send. */
+    void snapshotOffered(InstallSnapshot message, boolean fits);
+
     /**
      * Takes over the files of a snapshot, which are complete and verified. The callee owns them
      * from now on.

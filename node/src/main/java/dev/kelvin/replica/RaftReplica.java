@@ -41,6 +41,9 @@ public final class RaftReplica implements Replica, Transport.Receiver {
   private final DiskSpace space = new DiskSpace();
   private volatile boolean stopping;
 
+  /** Index of the last snapshot from the leader if the disk had no space for it, otherwise 0. */
+  private volatile long refusedSnapshotIndex;
+
   /**
    * @param log the open log. If a crash interrupted the installation of a snapshot, the log is
    *     reset to the position of the state machine.
@@ -218,16 +221,16 @@ public final class RaftReplica implements Replica, Transport.Receiver {
     }
   }
 
-  /**
-   * Whether the others go on without this member, because its disk is full. A request that waits
-   * for this member to apply an entry would then time out.
-   */
-  private boolean lagsForLackOfSpace() {
-    if (!space.entriesWait()) {
+  @Override
+  public boolean lagsForLackOfSpace() {
+    long refused = refusedSnapshotIndex;
+    boolean entriesWait = space.entriesWait();
+    if (refused == 0 && !entriesWait) {
       return false;
     }
     var status = status();
-    return status.leader() != status.member() && status.applied() < status.commit();
+    return status.leader() != status.member()
+        && status.applied() < Math.max(refused, entriesWait ? status.commit() : 0);
   }
 
   /** Fails a proposal that is in no log, unless the raft loop has failed it already. */
@@ -297,6 +300,11 @@ public final class RaftReplica implements Replica, Transport.Receiver {
     if (!stopping) {
       mailbox.put(message);
     }
+  }
+
+  @Override
+  public void snapshotOffered(InstallSnapshot message, boolean fits) {
+    refusedSnapshotIndex = fits ? 0 : message.snapshot().index();
   }
 
   @Override

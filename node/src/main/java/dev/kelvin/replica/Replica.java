@@ -103,4 +103,10 @@ public interface Replica {
 
   /** Ticks of 10 ms since a leader was last known here; -1 if none ever was. */
   long leaderSilenceTicks();
+
+  /**
+   * Whether the others go on without this member, because its disk has no space for their entries
+   * or their snapshot. A request that waits for this member to apply an entry would then time out.
+   */
+  boolean lagsForLackOfSpace();
 }

@@ -142,6 +142,11 @@ public final class FakeReplica implements Replica {
   }
 
   @Override
+  public boolean lagsForLackOfSpace() {
+    return false;
+  }
+
+  @Override
   public long leaderSilenceTicks() {
     return 0;
   }

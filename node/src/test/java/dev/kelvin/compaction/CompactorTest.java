@@ -73,6 +73,11 @@ class CompactorTest {
         }
 
         @Override
+        public boolean lagsForLackOfSpace() {
+          return false;
+        }
+
+        @Override
         public long leaderSilenceTicks() {
           return 0;
         }

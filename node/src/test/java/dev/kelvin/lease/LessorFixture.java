@@ -74,6 +74,11 @@ abstract class LessorFixture {
         }
 
         @Override
+        public boolean lagsForLackOfSpace() {
+          return false;
+        }
+
+        @Override
         public long leaderSilenceTicks() {
           return 0;
         }

@@ -63,6 +63,11 @@ class ReconfigurationTest {
         }
 
         @Override
+        public boolean lagsForLackOfSpace() {
+          return false;
+        }
+
+        @Override
         public long leaderSilenceTicks() {
           return 0;
         }

@@ -151,6 +151,11 @@ class GrpcTransportTest {
     }
 
     @Override
+    public void snapshotOffered(InstallSnapshot message, boolean fits) {
+      // Nothing here has clients to send away.
+    }
+
+    @Override
     public void receiveSnapshot(InstallSnapshot message, String path) {
       throw new AssertionError("no snapshots here");
     }

@@ -109,6 +109,11 @@ class SnapshotTransferTest {
           }
 
           @Override
+          public void snapshotOffered(InstallSnapshot message, boolean fits) {
+            // Nothing here has clients to send away.
+          }
+
+          @Override
           public void receiveSnapshot(InstallSnapshot message, String path) {
             assertEquals(META, message.snapshot());
             arrived.add(Path.of(path));

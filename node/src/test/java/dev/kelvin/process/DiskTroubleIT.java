@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
+import dev.kelvin.checker.process.ServerProcess;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.Endpoint;
 import dev.kelvin.client.Method;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +40,7 @@ class DiskTroubleIT {
     "--disk-reserve", "20MiB"
   };
 
+  private static final String DISK_FULL = "kelvin: the disk of this node is full; ask another node";
   private static final int DISK = 96;
   private static final long BELOW_RESERVE = 10 << 20;
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -146,10 +149,11 @@ class DiskTroubleIT {
         List.<Executable>of(
             () -> full.kv().put(put("refused")), () -> full.kv().range(Kv.range("served")))) {
       assertEquals(
-          "UNAVAILABLE: kelvin: the disk of this node is full; ask another node",
+          "UNAVAILABLE: " + DISK_FULL,
           assertThrows(StatusRuntimeException.class, call).getMessage());
     }
     assertEquals(0, leader.kv().range(Kv.range("refused")).getCount());
+    assertEquals(List.of(DISK_FULL), full.status().getErrorsList());
     var endpoints =
         Stream.of(full, leader).map(node -> Endpoint.parse(node.clientAddress())).toList();
     try (var client = new Client(endpoints, Client.PATIENCE)) {
@@ -162,6 +166,31 @@ class DiskTroubleIT {
         "deletes the key",
         PATIENCE,
         () -> leader.kv().range(Kv.range("elsewhere")).getCount() == 0);
+  }
+
+  @Test
+  void aFollowerWithoutSpaceForTheLeadersSnapshotTurnsClientsAway() throws Exception {
+    try (var disk = Tmpfs.mount(dir.resolve("n3"), DISK);
+        var cluster = LocalCluster.start(dir, SMALL)) {
+      var follower = cluster.nodes.getLast();
+      follower.stop();
+      var leader = ServerProcess.awaitLeader(cluster.nodes.subList(0, 2));
+      // More than the log keeps, and than the follower has space for. It cannot be compressed.
+      var random = new Random(1);
+      var value = new byte[1 << 20];
+      for (int i = 0; i < 48; i++) {
+        random.nextBytes(value);
+        leader.kv().put(put("large-" + i).toBuilder().setValue(ByteString.copyFrom(value)).build());
+      }
+      disk.fill(30 << 20);
+      follower.start(SMALL).awaitOutput("refused an incoming snapshot: ");
+      follower.await("answers clients", PATIENCE, () -> answers(follower));
+      clientsGoElsewhere(follower, leader);
+      disk.free();
+      follower.await("catches up without a restart", PATIENCE, () -> puts(follower, "again"));
+      assertEquals(List.of(), follower.status().getErrorsList());
+      assertEquals(1, follower.kv().range(Kv.range("large-47")).getCount());
+    }
   }
 
   @Test
@@ -224,6 +253,14 @@ class DiskTroubleIT {
     var all = new ArrayList<>(List.of(SMALL));
     all.add(option);
     return all.toArray(String[]::new);
+  }
+
+  private static boolean answers(NodeProcess node) {
+    try {
+      return node.status().getLeader() != 0;
+    } catch (StatusRuntimeException e) {
+      return false;
+    }
   }
 
   private static boolean puts(NodeProcess node, String key) {

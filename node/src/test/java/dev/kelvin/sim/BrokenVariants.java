@@ -128,6 +128,11 @@ final class BrokenVariants {
     }
 
     @Override
+    public boolean lagsForLackOfSpace() {
+      return replica.lagsForLackOfSpace();
+    }
+
+    @Override
     public long leaderSilenceTicks() {
       return replica.leaderSilenceTicks();
     }

@@ -164,6 +164,9 @@ final class MaintenanceService {
     if (raft.leader() == 0) {
       response.addErrors(ApiError.NO_LEADER.text());
     }
+    if (member.replica().lagsForLackOfSpace()) {
+      response.addErrors(ApiError.DISK_FULL.text());
+    }
     reader.alarms().forEach(alarm -> response.addErrors(alarm.toString()));
     return new Outcome.Done(response.build());
   }
