@@ -2,6 +2,7 @@ package dev.kelvin.api;
 
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.store.Effort;
+import dev.kelvin.store.StoreException;
 import dev.kelvin.store.StreamedRange;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -70,7 +71,8 @@ public final class StreamedResponse implements AutoCloseable {
               try {
                 var piece = listing.next(PIECE);
                 executor.execute(() -> then.accept(piece));
-              } catch (StreamedRange.GoneException e) {
+              } catch (StreamedRange.GoneException | StoreException e) {
+                // If the store has failed, the node ends and logs the reason.
                 executor.execute(failed);
               } catch (RuntimeException e) {
                 LOG.error("A long answer failed", e);

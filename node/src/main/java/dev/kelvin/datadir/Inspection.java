@@ -6,6 +6,7 @@ import dev.kelvin.log.ReadOnlyDisk;
 import dev.kelvin.replica.RaftReplica;
 import dev.kelvin.store.FileStoreDirectory;
 import dev.kelvin.store.Position;
+import dev.kelvin.store.StoreException;
 import dev.kelvin.store.StoreInspection;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -22,6 +23,9 @@ public final class Inspection {
   private final DataDirectory directory;
   private final PrintWriter out;
   private String refusal;
+
+  /** Whether only the store is damaged. A start does not read all of its files. */
+  private boolean mayStart;
 
   private Inspection(DataDirectory directory, PrintWriter out) {
     this.directory = directory;
@@ -186,6 +190,7 @@ public final class Inspection {
       line("checksums", "all files verified");
       return Optional.of(store);
     } catch (StartException e) {
+      mayStart = refusal == null && e.getCause() instanceof StoreException;
       note("damage", e.getMessage());
       return Optional.empty();
     }
@@ -224,6 +229,9 @@ public final class Inspection {
 
   private void foretell(String what) {
     out.println("a start would  " + (refusal == null ? what : "refuse: " + refusal));
+    if (mayStart) {
+      line("", "or succeed, and the node would end when it reads the damaged part");
+    }
   }
 
   /**

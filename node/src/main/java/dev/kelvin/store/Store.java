@@ -365,6 +365,7 @@ public final class Store implements StateMachine, Reader {
       use(
           state -> {
             state.copy(() -> copy(state.database(), path));
+            verify(state.database());
             return null;
           });
       return new Snapshot(snapshotMeta(metaOf(path)), path);
@@ -379,6 +380,18 @@ public final class Store implements StateMachine, Reader {
       checkpoint.createCheckpoint(path);
     } catch (RocksDBException e) {
       throw Database.failure(e);
+    }
+  }
+
+  /**
+   * Reads all files, which the checkpoint shares. Otherwise a damaged file would reach other
+   * members and backups unnoticed, because they check only that they get the same bytes.
+   */
+  private static void verify(Database database) {
+    try {
+      database.db().verifyChecksum();
+    } catch (RocksDBException e) {
+      throw new StoreException(e);
     }
   }
 

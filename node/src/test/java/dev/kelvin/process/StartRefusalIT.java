@@ -2,16 +2,21 @@ package dev.kelvin.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
+import dev.kelvin.proto.etcdserverpb.SnapshotRequest;
+import io.grpc.StatusRuntimeException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -114,6 +119,54 @@ class StartRefusalIT {
       assertEquals(1, damaged.exit);
       assertTrue(damaged.out.contains("a start would  refuse: cannot open " + data), damaged.out);
     }
+  }
+
+  @Test
+  void aDamagedStoreEndsItsNodeInsteadOfReachingABackupOrANewMember() throws Exception {
+    String[] options = {"--bootstrap", "--log-segment-size=1MiB", "--log-retention-size=2MiB"};
+    try (var node = new NodeProcess(dir, "n1").start(options).awaitReady();
+        var joiner = new NodeProcess(dir, "n2")) {
+      var random = new Random(1);
+      var value = new byte[64 << 10];
+      for (int i = 0; i < 100; i++) {
+        random.nextBytes(value);
+        node.kv()
+            .put(
+                PutRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8("key-" + i))
+                    .setValue(ByteString.copyFrom(value))
+                    .build());
+      }
+      node.stop();
+      try (var files = Files.walk(node.storeDirectory())) {
+        var tables = files.filter(file -> file.toString().endsWith(".sst"));
+        damage(tables.max(Comparator.comparingLong(f -> f.toFile().length())).orElseThrow(), 1000);
+      }
+      var seen = inspect();
+      assertEquals(1, seen.exit);
+      assertTrue(seen.out.contains("would end when it reads the damaged part"), seen.out);
+
+      node.start().awaitReady();
+      assertThrows(
+          StatusRuntimeException.class,
+          () -> node.maintenance().snapshot(SnapshotRequest.getDefaultInstance()).next());
+      assertEndsAsDamaged(node, 1);
+
+      node.start().awaitReady();
+      joiner.start("--join", node.peerAddress());
+      assertEndsAsDamaged(node, 2);
+      assertFalse(joiner.output().contains("took over a snapshot"), joiner.output());
+    }
+  }
+
+  private static void assertEndsAsDamaged(NodeProcess node, int times) throws Exception {
+    assertEquals(1, node.awaitExit());
+    var log = node.output();
+    assertEquals(
+        times,
+        log.lines().filter(line -> line.contains("cannot go on: the store is damaged")).count(),
+        log);
+    assertFalse(log.contains("\tat "), log);
   }
 
   private static void damage(Path file, long at) throws Exception {

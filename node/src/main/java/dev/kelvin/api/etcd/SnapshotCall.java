@@ -6,6 +6,7 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.SnapshotResponse;
 import dev.kelvin.store.NoSpaceException;
 import dev.kelvin.store.SnapshotExport;
+import dev.kelvin.store.StoreException;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.io.IOException;
@@ -163,6 +164,9 @@ final class SnapshotCall extends ServerCall.Listener<byte[]>
       send();
     } catch (NoSpaceException e) {
       outbox.cutOff(Statuses.of(ApiError.NO_SPACE));
+    } catch (StoreException e) {
+      // The node ends, and logs the reason.
+      outbox.cutOff(Statuses.of(ApiError.failedPrecondition(e.getMessage())));
     } catch (IOException | IllegalStateException e) {
       LOG.infof("snapshot for a client broken off: %s", e.getMessage());
       outbox.cutOff(Statuses.of(ApiError.STOPPED));
