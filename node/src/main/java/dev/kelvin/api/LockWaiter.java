@@ -2,6 +2,7 @@ package dev.kelvin.api;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import dev.kelvin.auth.AuthState;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
@@ -111,7 +112,7 @@ final class LockWaiter implements SharedLockKeys.Successor {
     if (!over && keys.join(key, this)) {
       joined = true;
       entering = true;
-      txn(LockKeys.enter(key, terms.value, lease), this::entered, this::notEntered);
+      txn(caller, LockKeys.enter(key, terms.value, lease), this::entered, this::notEntered);
     }
   }
 
@@ -141,7 +142,7 @@ final class LockWaiter implements SharedLockKeys.Successor {
       var there = response.getResponses(0).getResponseRange().getKvs(0);
       created = there.getCreateRevision();
       if (!over && terms.campaign && !there.getValue().equals(terms.value)) {
-        txn(LockKeys.update(key, created, terms.value, lease), this::updated, this::fail);
+        txn(caller, LockKeys.update(key, created, terms.value, lease), this::updated, this::fail);
         return;
       }
     }
@@ -301,10 +302,14 @@ final class LockWaiter implements SharedLockKeys.Successor {
    * A deletion that has timed out can take effect at any later time, also after another call has
    * won with the key. So it is repeated until the cluster answers.
    *
+   * <p>The node deletes the key as root. The caller had the right to put it, but may have lost this
+   * right or its login since then.
+   *
    * @param again whether an earlier attempt has timed out
    */
   private void delete(TxnRequest deletion, boolean again) {
     txn(
+        Caller.named(AuthState.ROOT),
         deletion,
         _ -> keys.deleted(key),
         error -> {
@@ -322,11 +327,12 @@ final class LockWaiter implements SharedLockKeys.Successor {
         });
   }
 
-  private void txn(TxnRequest request, Consumer<TxnResponse> next, Consumer<ApiError> refused) {
+  private void txn(
+      Caller client, TxnRequest request, Consumer<TxnResponse> next, Consumer<ApiError> refused) {
     requests.txn(
         request,
         request.toByteArray(),
-        new InnerExchange<>(exchange.executor(), caller, TxnResponse.class, next, refused));
+        new InnerExchange<>(exchange.executor(), client, TxnResponse.class, next, refused));
   }
 
   private void range(RangeRequest request, Consumer<RangeResponse> next) {

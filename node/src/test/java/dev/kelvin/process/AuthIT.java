@@ -2,6 +2,7 @@ package dev.kelvin.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -15,6 +16,7 @@ import dev.kelvin.proto.etcdserverpb.AuthRoleAddRequest;
 import dev.kelvin.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
 import dev.kelvin.proto.etcdserverpb.AuthRoleRevokePermissionRequest;
 import dev.kelvin.proto.etcdserverpb.AuthUserAddRequest;
+import dev.kelvin.proto.etcdserverpb.AuthUserDeleteRequest;
 import dev.kelvin.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.kelvin.proto.etcdserverpb.AuthenticateRequest;
 import dev.kelvin.proto.etcdserverpb.DefragmentRequest;
@@ -31,6 +33,7 @@ import dev.kelvin.proto.etcdserverpb.WatchRequest;
 import dev.kelvin.proto.etcdserverpb.WatchResponse;
 import dev.kelvin.proto.v3lockpb.LockGrpc;
 import dev.kelvin.proto.v3lockpb.LockRequest;
+import dev.kelvin.proto.v3lockpb.UnlockRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractStub;
@@ -52,6 +55,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -310,6 +314,23 @@ class AuthIT {
     assertEquals("OK", result(() -> locks.lock(allowed)));
     var denied = LockRequest.newBuilder().setName(bytes("other/lock")).build();
     assertTrue(result(() -> locks.lock(denied)).endsWith("etcdserver: permission denied"));
+  }
+
+  @Test
+  void aWaiterThatLosesItsRightLeavesTheQueue() throws Exception {
+    addAsRoot("queue", "cid");
+    var lock = LockRequest.newBuilder().setName(bytes("queue/lock")).build();
+    var root = as("root", LockGrpc.newBlockingStub(channel));
+    var held = root.lock(lock).getKey();
+    var queue = new Watch(as("root", WatchGrpc.newStub(channel)));
+    queue.create("queue/", "queue0");
+    var waiter = as("cid", LockGrpc.newFutureStub(channel)).lock(lock);
+    assertEquals(1, queue.next().getEventsCount());
+
+    auth("root").userDelete(AuthUserDeleteRequest.newBuilder().setName("cid").build());
+    root.unlock(UnlockRequest.newBuilder().setKey(held).build());
+    assertThrows(ExecutionException.class, waiter::get);
+    assertEquals("OK", result(() -> root.lock(lock)));
   }
 
   /** Reads the responses of one stream of watches. */
