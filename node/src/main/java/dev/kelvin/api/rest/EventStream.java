@@ -36,6 +36,9 @@ final class EventStream extends OutboundQueue<EventStream.Item> implements Watch
    */
   private static final int WRITE_BYTES = 16 << 10;
 
+  /** Bytes after which the event loop serves its other connections. */
+  private static final int TURN_BYTES = 64 << 10;
+
   /** An element of the queue: text, or changes that are encoded only when they are sent. */
   sealed interface Item {
     record Text(String text) implements Item {}
@@ -53,6 +56,7 @@ final class EventStream extends OutboundQueue<EventStream.Item> implements Watch
   private final EventEncoder encoder;
   private final Runnable disconnect;
   private final Executor executor;
+  private final Executor nextTurn;
   private final Supplier<ApiError> refusal;
   private final long start;
 
@@ -63,6 +67,9 @@ final class EventStream extends OutboundQueue<EventStream.Item> implements Watch
   private boolean amid;
 
   private WatchStream stream;
+
+  /** Bytes that were written since the last pause. Used only on the executor. */
+  private long turnBytes;
 
   /**
    * Heartbeats that could not be written since the client last took something. Used only on the
@@ -79,6 +86,7 @@ final class EventStream extends OutboundQueue<EventStream.Item> implements Watch
   /**
    * @param disconnect closes the connection without waiting for unsent data
    * @param executor event loop of the response
+   * @param nextTurn runs a task on that event loop after it has served its connections
    * @param refusal returns null as long as the client may read the keys
    * @param start first revision to report; 0 for new changes only
    */
@@ -87,6 +95,7 @@ final class EventStream extends OutboundQueue<EventStream.Item> implements Watch
       EventEncoder encoder,
       Runnable disconnect,
       Executor executor,
+      Executor nextTurn,
       Supplier<ApiError> refusal,
       long start) {
     super(executor);
@@ -94,6 +103,7 @@ final class EventStream extends OutboundQueue<EventStream.Item> implements Watch
     this.encoder = encoder;
     this.disconnect = disconnect;
     this.executor = executor;
+    this.nextTurn = nextTurn;
     this.refusal = refusal;
     this.start = start;
   }
@@ -189,7 +199,7 @@ final class EventStream extends OutboundQueue<EventStream.Item> implements Watch
 
   @Override
   protected boolean writable() {
-    return open() && !response.writeQueueFull();
+    return turnBytes < TURN_BYTES && open() && !response.writeQueueFull();
   }
 
   @Override
@@ -210,6 +220,14 @@ final class EventStream extends OutboundQueue<EventStream.Item> implements Watch
                 missedHeartbeats = 0;
                 reading = true;
               });
+    }
+    turnBytes += bytes.length;
+    if (turnBytes >= TURN_BYTES) {
+      nextTurn.execute(
+          () -> {
+            turnBytes = 0;
+            flush();
+          });
     }
   }
 

@@ -213,12 +213,14 @@ public class WatchRoutes {
     var access = requests.access();
     var client = access.ofStream(wanted.caller);
     var range = wanted.range();
+    var vertx = context.vertx();
     var events =
         new EventStream(
             context.response(),
             encoder,
             () -> UnreadResponse.disconnect(context.request()),
             RequestEventLoop.current(),
+            task -> vertx.setTimer(1, _ -> task.run()),
             () -> access.refusal(range, client),
             watch.start());
     var stream = member.watches().open(events);
@@ -227,7 +229,6 @@ public class WatchRoutes {
     }
     events.begin(stream.get());
     streams.add(events);
-    var vertx = context.vertx();
     long heartbeats = vertx.setPeriodic(wanted.heartbeat * 1000, _ -> events.heartbeat());
     long checks =
         vertx.setPeriodic(STUCK_MILLIS, _ -> events.endIfStuck(member.watches().starved()));

@@ -19,6 +19,7 @@ class EventStreamTest {
   /** What was written. A piece is complete when the client has taken it. */
   private final List<Promise<Void>> pieces = new ArrayList<>();
 
+  private final List<Runnable> nextTurn = new ArrayList<>();
   private int disconnections;
   private ApiError refusal;
 
@@ -44,7 +45,13 @@ class EventStreamTest {
   private EventStream told(String value) {
     var stream =
         new EventStream(
-            response, new EventEncoder(), () -> disconnections++, Runnable::run, () -> refusal, 0);
+            response,
+            new EventEncoder(),
+            () -> disconnections++,
+            Runnable::run,
+            nextTurn::add,
+            () -> refusal,
+            0);
     stream.begin(new FakeNode().member().orElseThrow().watches().open(stream).orElseThrow());
     var kv =
         KeyValue.newBuilder()
@@ -87,5 +94,15 @@ class EventStreamTest {
     }
     stream.endIfStuck(true);
     assertEquals(1, disconnections);
+  }
+
+  @Test
+  void aClientThatReadsFastLetsOthersBeServedAfterALongEvent() {
+    var stream = told("v".repeat(100_000));
+    pieces.clear();
+    stream.progress(0, 3);
+    assertEquals(0, pieces.size());
+    nextTurn.removeFirst().run();
+    assertEquals(1, pieces.size());
   }
 }
