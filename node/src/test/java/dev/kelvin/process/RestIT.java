@@ -423,6 +423,7 @@ class RestIT {
       assertTrue(events.ended());
       // Nobody waits for streams and for callers of a lock to end by themselves.
       assertFalse(last.output().contains("Timed out waiting for graceful shutdown"));
+      assertFalse(last.output().contains("LocalChannel"), "the gateway warns: " + last.output());
     }
   }
 

@@ -5,6 +5,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.local.LocalAddress;
 import io.netty.channel.local.LocalChannel;
@@ -12,6 +13,7 @@ import io.netty.channel.local.LocalServerChannel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Offers the services of the client port to other servers of this node. The connection stays in the
@@ -52,6 +54,8 @@ final class InnerServer {
         NettyChannelBuilder.forAddress(address)
             .channelType(LocalChannel.class, LocalAddress.class)
             .eventLoopGroup(loops)
+            // Removes gRPC's default, about which a local channel would log a warning.
+            .withOption(ChannelOption.SO_KEEPALIVE, null)
             .usePlaintext()
             .flowControlWindow(WINDOW)
             .maxInboundMessageSize(Integer.MAX_VALUE)
@@ -65,6 +69,14 @@ final class InnerServer {
     if (channel != null) {
       channel.shutdown();
       server.shutdown();
+    }
+  }
+
+  /** Waits after {@link #stop} until all calls have ended and the connection is closed. */
+  void awaitEnd(long deadlineNanos) throws InterruptedException {
+    if (channel != null) {
+      channel.awaitTermination(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+      server.awaitTermination(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
   }
 }
