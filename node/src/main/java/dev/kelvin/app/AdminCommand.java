@@ -20,6 +20,7 @@ import dev.kelvin.proto.care.PromoteRequest;
 import dev.kelvin.proto.care.RecoverRequest;
 import dev.kelvin.proto.care.RemoveRequest;
 import dev.kelvin.proto.care.SetAsideRequest;
+import dev.kelvin.proto.care.State;
 import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.care.StatusResponse;
 import dev.kelvin.proto.care.TransferRequest;
@@ -34,6 +35,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** The command {@code kelvin admin}. It calls the admin service of a node, on the peer port. */
 final class AdminCommand {
@@ -41,6 +43,7 @@ final class AdminCommand {
       Option.value("--node", "HOST:PORT", "127.0.0.1:2380", "Peer address of the node.");
 
   private static final long DEADLINE_SECONDS = 40;
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /** The subcommands. */
   private enum Task {
@@ -162,12 +165,18 @@ final class AdminCommand {
         var found = node.status(StatusRequest.getDefaultInstance());
         // A node that is alone in its cluster has created it already, for example at its start.
         boolean created = found.getMembersCount() == 1;
-        show(
+        var status =
             node.bootstrap(
                 BootstrapRequest.newBuilder()
                     .setClusterId(created ? found.getClusterId() : Ids.random())
                     .setIncarnation(found.getIncarnation())
-                    .build()));
+                    .build());
+        // The founder counts as a learner until it has applied its first entry.
+        while (status.getState() == State.LEARNER) {
+          LockSupport.parkNanos(POLL_NANOS);
+          status = node.status(StatusRequest.getDefaultInstance());
+        }
+        show(status);
       }
       case JOIN -> show(node.join(JoinRequest.newBuilder().addAllMembers(parameters).build()));
       case PROMOTE ->

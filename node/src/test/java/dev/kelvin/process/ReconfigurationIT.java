@@ -69,6 +69,14 @@ class ReconfigurationIT {
   }
 
   @Test
+  void theCommandThatBootstrapsANodeShowsItAsAVoter() throws Exception {
+    try (var node = new NodeProcess(dir, "waiting").start().awaitPeerPort()) {
+      var shown = KelvinCommand.of(node).ok("admin", "bootstrap", "--node", node.peerAddress());
+      assertTrue(shown.startsWith("state        VOTER\n"), shown);
+    }
+  }
+
+  @Test
   void aLearnerIsAddedAndPromotedThroughEtcdsApi() throws Exception {
     try (var fourth = new NodeProcess(together, "n4")) {
       var first = three.nodes.getFirst();
