@@ -174,7 +174,7 @@ final class SnapshotInbox {
             } catch (IOException | RuntimeException e) {
               fail(
                   Status.RESOURCE_EXHAUSTED,
-                  "this node cannot store the snapshot: "
+                  "the receiver cannot store the snapshot: "
                       + (e.getMessage() == null ? e.toString() : e.getMessage()));
             }
           });

@@ -222,15 +222,21 @@ public final class RaftReplica implements Replica, Transport.Receiver {
   }
 
   @Override
-  public boolean lagsForLackOfSpace() {
-    long refused = refusedSnapshotIndex;
-    boolean entriesWait = space.entriesWait();
-    if (refused == 0 && !entriesWait) {
+  public boolean waitsForSpace() {
+    return space.entriesWait() || status().applied() < refusedSnapshotIndex;
+  }
+
+  /**
+   * Whether the others go on without this member, because its disk is full. A request that waits
+   * for this member to apply an entry would then time out.
+   */
+  private boolean lagsForLackOfSpace() {
+    if (!waitsForSpace()) {
       return false;
     }
     var status = status();
     return status.leader() != status.member()
-        && status.applied() < Math.max(refused, entriesWait ? status.commit() : 0);
+        && status.applied() < Math.max(status.commit(), refusedSnapshotIndex);
   }
 
   /** Fails a proposal that is in no log, unless the raft loop has failed it already. */

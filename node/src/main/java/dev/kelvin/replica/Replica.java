@@ -104,9 +104,6 @@ public interface Replica {
   /** Ticks of 10 ms since a leader was last known here; -1 if none ever was. */
   long leaderSilenceTicks();
 
-  /**
-   * Whether the others go on without this member, because its disk has no space for their entries
-   * or their snapshot. A request that waits for this member to apply an entry would then time out.
-   */
-  boolean lagsForLackOfSpace();
+  /** Whether the disk has no space for the next entries, or for a snapshot from the leader. */
+  boolean waitsForSpace();
 }

@@ -142,7 +142,7 @@ public final class FakeReplica implements Replica {
   }
 
   @Override
-  public boolean lagsForLackOfSpace() {
+  public boolean waitsForSpace() {
     return false;
   }
 

@@ -73,7 +73,7 @@ class CompactorTest {
         }
 
         @Override
-        public boolean lagsForLackOfSpace() {
+        public boolean waitsForSpace() {
           return false;
         }
 

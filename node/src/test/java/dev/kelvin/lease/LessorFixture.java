@@ -74,7 +74,7 @@ abstract class LessorFixture {
         }
 
         @Override
-        public boolean lagsForLackOfSpace() {
+        public boolean waitsForSpace() {
           return false;
         }
 

@@ -63,7 +63,7 @@ class ReconfigurationTest {
         }
 
         @Override
-        public boolean lagsForLackOfSpace() {
+        public boolean waitsForSpace() {
           return false;
         }
 

@@ -420,7 +420,8 @@ class SnapshotTransferTest {
     assertTrue(
         refused
             .getMessage()
-            .startsWith("this node cannot store the snapshot: the snapshot takes 8388609 MiB and"),
+            .startsWith(
+                "the receiver cannot store the snapshot: the snapshot takes 8388609 MiB and"),
         refused.getMessage());
     assertEquals(1, proxy.carried().size(), "connections");
     assertEquals(List.of(), children(target));
@@ -445,7 +446,7 @@ class SnapshotTransferTest {
         });
     var refused = assertThrows(RefusedException.class, this::send);
     assertTrue(
-        refused.getMessage().startsWith("this node cannot store the snapshot: "),
+        refused.getMessage().startsWith("the receiver cannot store the snapshot: "),
         refused.getMessage());
     assertEquals(List.of(), children(target));
     assertFalse(disk.isShutdown());

@@ -238,6 +238,7 @@ class DiskTroubleIT {
         }
       }
       node.awaitOutput("the log waits for space");
+      assertEquals(List.of(DISK_FULL), node.status().getErrorsList());
       awaitNoSpace(node);
       assertEquals(1, node.kv().range(Kv.range("before")).getCount());
       disk.free();

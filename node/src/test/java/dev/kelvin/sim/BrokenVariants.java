@@ -128,8 +128,8 @@ final class BrokenVariants {
     }
 
     @Override
-    public boolean lagsForLackOfSpace() {
-      return replica.lagsForLackOfSpace();
+    public boolean waitsForSpace() {
+      return replica.waitsForSpace();
     }
 
     @Override

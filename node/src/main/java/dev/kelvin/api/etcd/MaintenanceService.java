@@ -164,7 +164,7 @@ final class MaintenanceService {
     if (raft.leader() == 0) {
       response.addErrors(ApiError.NO_LEADER.text());
     }
-    if (member.replica().lagsForLackOfSpace()) {
+    if (member.replica().waitsForSpace()) {
       response.addErrors(ApiError.DISK_FULL.text());
     }
     reader.alarms().forEach(alarm -> response.addErrors(alarm.toString()));
