@@ -103,9 +103,16 @@ final class LockWaiter implements SharedLockKeys.Successor {
     lease = named;
     key = LockKeys.key(terms.name, lease);
     if (!over) {
-      // Whoever may not read the queue must not leave a key in it.
-      requests.require(LockKeys.first(terms.name), step(RangeResponse.class, _ -> {}), this::join);
+      // Whoever may not read the queue must not leave a key in it. Whoever may not write the key
+      // must not count for it, because the last such call deletes it.
+      require(
+          LockKeys.first(terms.name),
+          () -> require(LockKeys.enter(key, terms.value, lease), this::join));
     }
+  }
+
+  private void require(MessageLite request, Runnable action) {
+    requests.require(request, step(RangeResponse.class, _ -> {}), action);
   }
 
   private void join() {

@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.auth.Users;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
+import dev.kelvin.proto.authpb.Permission;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
+import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.v3electionpb.CampaignRequest;
 import dev.kelvin.proto.v3lockpb.LockRequest;
 import dev.kelvin.replica.Replica.Failure;
@@ -58,7 +61,11 @@ class LockRetryTest {
 
   @Parameter boolean campaign;
 
+  /** Makes the next calls. */
+  private Caller client = Caller.NOBODY;
+
   private final class Call implements Exchange {
+    private final Caller caller = client;
     private Runnable abandoned;
     private boolean gone;
     private boolean won;
@@ -93,7 +100,7 @@ class LockRetryTest {
 
     @Override
     public Caller caller() {
-      return Caller.NOBODY;
+      return caller;
     }
 
     @Override
@@ -211,6 +218,27 @@ class LockRetryTest {
     again.giveUp();
     commitAll();
     assertTrue(locked());
+  }
+
+  @Test
+  void aUserWhoMayOnlyReadCannotPutOffTheDeletionOfAnothersKey() throws Exception {
+    feed.run(Feed.put("lock/holder", ""));
+    var waiter = new Call();
+    commitAll();
+    List.of(
+            Users.add("root", "hash"),
+            Users.grant("root", "root"),
+            Users.add("ann", "hash"),
+            Users.addRole("reader"),
+            Users.permit("reader", Permission.Type.READ, "lock/", "lock0"),
+            Users.grant("ann", "reader"),
+            Users.ENABLE)
+        .forEach(feed::run);
+    client = Caller.named("ann");
+    new Call();
+    waiter.giveUp();
+    assertTrue(
+        TxnRequest.parseFrom(node.replica.lastPayload).getSuccess(0).hasRequestDeleteRange());
   }
 
   @Test
