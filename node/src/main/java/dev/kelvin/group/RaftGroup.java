@@ -137,6 +137,7 @@ public final class RaftGroup implements AutoCloseable {
             config.advertisedAddresses().peerUrl(),
             loops,
             replication.snapshotBytesPerSecond(),
+            store::verify,
             delivery,
             noStream,
             peerMeters,

@@ -3,6 +3,7 @@ package dev.kelvin.peer;
 import dev.kelvin.proto.peer.Hello;
 import dev.kelvin.raft.Message.InstallSnapshot;
 import dev.kelvin.store.ClusterState;
+import dev.kelvin.store.FileCheck;
 import dev.kelvin.store.StateMachine.Snapshot;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -57,6 +58,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   private final EventLoopGroup loops;
   private final BiConsumer<Long, Status> noStream;
   private final long snapshotRate;
+  private final FileCheck snapshotCheck;
   private final MessageDelivery delivery;
   private final PeerMeters meters;
   private final PeerChannels channels;
@@ -106,6 +108,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
       String ownUrl,
       EventLoopGroup loops,
       long snapshotRate,
+      FileCheck snapshotCheck,
       MessageDelivery delivery,
       BiConsumer<Long, Status> noStream,
       PeerMeters meters,
@@ -115,6 +118,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     this.meters = meters;
     this.ownUrl = ownUrl;
     this.snapshotRate = snapshotRate;
+    this.snapshotCheck = snapshotCheck;
     this.delivery = delivery;
     this.loops = loops;
     this.noStream = noStream;
@@ -144,6 +148,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
                     hello(message.to()),
                     message,
                     Path.of(snapshot.path()),
+                    snapshotCheck,
                     SnapshotSender.Limits.of(snapshotRate),
                     meters.of(message.to()))
                 .send();

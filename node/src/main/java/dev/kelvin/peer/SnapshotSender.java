@@ -11,6 +11,7 @@ import dev.kelvin.proto.peer.SnapshotHead;
 import dev.kelvin.proto.peer.SnapshotHeld;
 import dev.kelvin.proto.peer.SnapshotPart;
 import dev.kelvin.raft.Message.InstallSnapshot;
+import dev.kelvin.store.FileCheck;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.io.InputStream;
@@ -70,6 +71,7 @@ final class SnapshotSender {
   private final Hello hello;
   private final InstallSnapshot message;
   private final Path directory;
+  private final FileCheck check;
   private final Limits limits;
   private final PeerMeter meter;
   private final long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
@@ -91,6 +93,7 @@ final class SnapshotSender {
       Hello hello,
       InstallSnapshot message,
       Path directory,
+      FileCheck check,
       Limits limits,
       PeerMeter meter) {
     this.meter = meter;
@@ -98,6 +101,7 @@ final class SnapshotSender {
     this.hello = hello;
     this.message = message;
     this.directory = directory;
+    this.check = check;
     this.limits = limits;
   }
 
@@ -230,6 +234,7 @@ final class SnapshotSender {
   private void sendFrom(SnapshotStream stream, int number, Path file, long from, CRC32C crc)
       throws IOException, InterruptedException {
     long size = manifest.files().get(number).getSize();
+    check.verify(file);
     long at = from;
     try (var in = Files.newInputStream(file)) {
       in.skipNBytes(from);

@@ -21,6 +21,7 @@ import java.util.zip.CRC32C;
 public final class SnapshotExport implements AutoCloseable {
   private final SnapshotHeader header;
   private final Path directory;
+  private final FileCheck check;
   private final Consumer<SnapshotExport> closing;
   private final Runnable discard;
   private final MessageDigest digest = sha256();
@@ -41,9 +42,14 @@ public final class SnapshotExport implements AutoCloseable {
    * @param discard deletes the files
    */
   SnapshotExport(
-      SnapshotHeader header, Path directory, Consumer<SnapshotExport> closing, Runnable discard) {
+      SnapshotHeader header,
+      Path directory,
+      FileCheck check,
+      Consumer<SnapshotExport> closing,
+      Runnable discard) {
     this.header = header;
     this.directory = directory;
+    this.check = check;
     this.closing = closing;
     this.discard = discard;
     var start = header.encode();
@@ -81,7 +87,7 @@ public final class SnapshotExport implements AutoCloseable {
    *
    * @param most length of the result, unless fewer bytes are left
    * @return null after the last bytes
-   * @throws IOException when the copy cannot be read, or was closed
+   * @throws IOException when the copy is damaged, cannot be read, or was closed
    */
   public byte[] next(int most) throws IOException {
     if (remaining == 0) {
@@ -122,7 +128,9 @@ public final class SnapshotExport implements AutoCloseable {
       small = ByteBuffer.allocate(SnapshotHeader.CRC).putInt((int) crc.getValue()).flip();
     } else if (next < header.files().size()) {
       var entry = header.files().get(next++);
-      file = Files.newInputStream(directory.resolve(entry.name()));
+      var path = directory.resolve(entry.name());
+      check.verify(path);
+      file = Files.newInputStream(path);
       left = entry.size();
       crc.reset();
     } else {

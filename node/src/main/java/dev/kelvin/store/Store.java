@@ -8,7 +8,7 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.raft.Entry;
-import dev.kelvin.raft.SnapshotMeta;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,9 +20,6 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.rocksdb.Checkpoint;
-import org.rocksdb.Options;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -364,49 +361,34 @@ public final class Store implements StateMachine, Reader {
     try {
       use(
           state -> {
-            state.copy(() -> copy(state.database(), path));
-            verify(state.database());
+            state.copy(() -> Checkpoints.create(state.database(), path));
             return null;
           });
-      return new Snapshot(snapshotMeta(metaOf(path)), path);
+      return new Snapshot(Checkpoints.meta(directory.env(), path), path);
     } catch (RuntimeException e) {
       directory.discard(path);
       throw e;
     }
   }
 
-  private static void copy(Database database, String path) {
-    try (var checkpoint = Checkpoint.create(database.db())) {
-      checkpoint.createCheckpoint(path);
-    } catch (RocksDBException e) {
-      throw Database.failure(e);
-    }
-  }
-
   /**
-   * Reads all files, which the checkpoint shares. Otherwise a damaged file would reach other
-   * members and backups unnoticed, because they check only that they get the same bytes.
+   * The {@link FileCheck} for checkpoints. A damaged file is a {@link #failure} of this store,
+   * which shares it.
    */
-  private static void verify(Database database) {
+  public void verify(Path file) throws IOException {
     try {
-      database.db().verifyChecksum();
-    } catch (RocksDBException e) {
-      throw new StoreException(e);
+      Checkpoints.verify(file);
+    } catch (StoreException e) {
+      failIfDamaged(e);
+      throw new IOException(e.getMessage(), e);
     }
   }
 
-  private Meta metaOf(String path) {
-    try (var options = new Options().setEnv(directory.env());
-        var db = RocksDB.openReadOnly(options, path)) {
-      return Meta.decode(db.get(Meta.ROW));
-    } catch (RocksDBException e) {
-      throw new StoreException(e);
+  /** Other failures to read a checkpoint do not concern this store: it may just be deleted. */
+  private void failIfDamaged(RuntimeException e) {
+    if (e instanceof StoreException failed && failed.isDamage()) {
+      failure = failed;
     }
-  }
-
-  private static SnapshotMeta snapshotMeta(Meta meta) {
-    return new SnapshotMeta(
-        meta.applied().index(), meta.applied().term(), meta.cluster().membership());
   }
 
   @Override
@@ -425,10 +407,13 @@ public final class Store implements StateMachine, Reader {
       try {
         var path = Path.of(snapshot.path());
         var header = SnapshotHeaders.of(path, savedAt, writer, () -> closed);
-        var export = new SnapshotExport(header, path, exports::remove, () -> discard(snapshot));
+        var export =
+            new SnapshotExport(
+                header, path, this::verify, exports::remove, () -> discard(snapshot));
         exports.add(export);
         return export;
       } catch (RuntimeException e) {
+        failIfDamaged(e);
         discard(snapshot);
         throw e;
       }
@@ -469,7 +454,7 @@ public final class Store implements StateMachine, Reader {
     } catch (RocksDBException | RuntimeException e) {
       throw new BadSnapshotException("the snapshot's files cannot be opened", e);
     }
-    var found = snapshotMeta(opened.meta());
+    var found = Checkpoints.meta(opened.meta());
     if (!found.equals(snapshot.meta())) {
       opened.close();
       throw new BadSnapshotException(

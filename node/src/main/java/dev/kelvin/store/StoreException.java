@@ -35,14 +35,23 @@ public final class StoreException extends RuntimeException {
         : Database.failure(cause);
   }
 
-  private static String text(RocksDBException cause) {
+  private static boolean isDamage(RocksDBException cause) {
     var status = cause.getStatus();
-    return status != null && status.getCode() == Status.Code.Corruption
+    return status != null && status.getCode() == Status.Code.Corruption;
+  }
+
+  private static String text(RocksDBException cause) {
+    return isDamage(cause)
         ? "the store is damaged: " + cause.getMessage()
         : "the store failed: " + cause.getMessage();
   }
 
   public StoreException(RocksDBException cause) {
     super(text(cause), cause);
+  }
+
+  /** Whether a file is damaged. */
+  boolean isDamage() {
+    return isDamage((RocksDBException) getCause());
   }
 }

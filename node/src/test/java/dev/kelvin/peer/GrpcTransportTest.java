@@ -92,6 +92,7 @@ class GrpcTransportTest {
               "http://" + NOWHERE,
               loops,
               1 << 20,
+              _ -> {},
               delivery,
               (_, why) -> failures.add(why),
               meters,

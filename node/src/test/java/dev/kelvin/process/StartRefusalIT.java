@@ -149,7 +149,10 @@ class StartRefusalIT {
       node.start().awaitReady();
       assertThrows(
           StatusRuntimeException.class,
-          () -> node.maintenance().snapshot(SnapshotRequest.getDefaultInstance()).next());
+          () ->
+              node.maintenance()
+                  .snapshot(SnapshotRequest.getDefaultInstance())
+                  .forEachRemaining(_ -> {}));
       assertEndsAsDamaged(node, 1);
 
       node.start().awaitReady();

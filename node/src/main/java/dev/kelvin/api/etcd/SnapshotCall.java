@@ -164,10 +164,7 @@ final class SnapshotCall extends ServerCall.Listener<byte[]>
       send();
     } catch (NoSpaceException e) {
       outbox.cutOff(Statuses.of(ApiError.NO_SPACE));
-    } catch (StoreException e) {
-      // The node ends, and logs the reason.
-      outbox.cutOff(Statuses.of(ApiError.failedPrecondition(e.getMessage())));
-    } catch (IOException | IllegalStateException e) {
+    } catch (IOException | IllegalStateException | StoreException e) {
       LOG.infof("snapshot for a client broken off: %s", e.getMessage());
       outbox.cutOff(Statuses.of(ApiError.STOPPED));
     } catch (RuntimeException e) {

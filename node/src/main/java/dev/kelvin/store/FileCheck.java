@@ -1,0 +1,16 @@
+package dev.kelvin.store;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * Verifies the checksums within a file of a snapshot. Without this, damage on the sender's disk
+ * would spread, because receivers check only that they get the same bytes.
+ */
+@FunctionalInterface
+public interface FileCheck {
+  /**
+   * @throws IOException if the file is damaged or cannot be read
+   */
+  void verify(Path file) throws IOException;
+}
