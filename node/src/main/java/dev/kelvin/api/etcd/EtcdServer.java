@@ -259,10 +259,8 @@ public final class EtcdServer implements AutoCloseable {
     claims.stop();
     openStreams.stop();
     health.stop();
-    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DRAIN_MILLIS);
     try {
       current.awaitTermination(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
-      inner.awaitEnd(deadline);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

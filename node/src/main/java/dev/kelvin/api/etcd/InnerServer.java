@@ -13,7 +13,6 @@ import io.netty.channel.local.LocalServerChannel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Offers the services of the client port to other servers of this node. The connection stays in the
@@ -69,14 +68,6 @@ final class InnerServer {
     if (channel != null) {
       channel.shutdown();
       server.shutdown();
-    }
-  }
-
-  /** Waits after {@link #stop} until all calls have ended and the connection is closed. */
-  void awaitEnd(long deadlineNanos) throws InterruptedException {
-    if (channel != null) {
-      channel.awaitTermination(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-      server.awaitTermination(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
   }
 }
