@@ -16,6 +16,7 @@ public final class ServerException extends RuntimeException {
   public static final int UNIMPLEMENTED = 12;
   public static final int INTERNAL = 13;
   public static final int UNAVAILABLE = 14;
+  public static final int DATA_LOSS = 15;
 
   private final int code;
 

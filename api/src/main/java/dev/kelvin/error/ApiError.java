@@ -267,6 +267,11 @@ public record ApiError(int code, String text) {
     return new ApiError(FAILED_PRECONDITION, "kelvin: " + text);
   }
 
+  /** The data of this node is damaged. Unlike after {@link #STOPPED}, clients do not retry here. */
+  public static ApiError dataLoss(String text) {
+    return new ApiError(DATA_LOSS, "kelvin: " + text);
+  }
+
   public static ApiError invalidArgument(String text) {
     return new ApiError(INVALID_ARGUMENT, "kelvin: " + text);
   }

@@ -135,7 +135,7 @@ final class Snapshots {
     } catch (IOException e) {
       throw new Lost(exchange.endpoint() + " " + e.getMessage(), e);
     } catch (ServerException e) {
-      if (e.code() != ServerException.UNAVAILABLE) {
+      if (e.code() != ServerException.UNAVAILABLE && e.code() != ServerException.DATA_LOSS) {
         throw e;
       }
       throw new Lost(exchange.endpoint() + " says \"" + e.getMessage() + "\"", e);

@@ -35,8 +35,12 @@ final class Checkpoints {
         meta.applied().index(), meta.applied().term(), meta.cluster().membership());
   }
 
-  /** Verifies all blocks of a table file. {@link #meta(Env, String)} has read the others. */
-  static void verify(Path file) {
+  /**
+   * Verifies all blocks of a table file. {@link #meta(Env, String)} has read the others.
+   *
+   * @param original directory of the database. Errors name it, because the checkpoint is deleted.
+   */
+  static void verify(Path file, String original) {
     if (!file.toString().endsWith(".sst")) {
       return;
     }
@@ -45,7 +49,8 @@ final class Checkpoints {
       reader.open(file.toString());
       reader.verifyChecksum();
     } catch (RocksDBException e) {
-      throw new StoreException(e);
+      var text = e.getMessage().replace(file.getParent().toString(), original);
+      throw new StoreException(new RocksDBException(text, e.getStatus()));
     }
   }
 }

@@ -377,7 +377,7 @@ public final class Store implements StateMachine, Reader {
    */
   public void verify(Path file) throws IOException {
     try {
-      Checkpoints.verify(file);
+      Checkpoints.verify(file, live.database().path());
     } catch (StoreException e) {
       failIfDamaged(e);
       throw new IOException(e.getMessage(), e);

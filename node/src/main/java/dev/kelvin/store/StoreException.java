@@ -51,7 +51,7 @@ public final class StoreException extends RuntimeException {
   }
 
   /** Whether a file is damaged. */
-  boolean isDamage() {
+  public boolean isDamage() {
     return isDamage((RocksDBException) getCause());
   }
 }

@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.SnapshotRequest;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -138,21 +139,27 @@ class StartRefusalIT {
                     .build());
       }
       node.stop();
+      Path table;
       try (var files = Files.walk(node.storeDirectory())) {
         var tables = files.filter(file -> file.toString().endsWith(".sst"));
-        damage(tables.max(Comparator.comparingLong(f -> f.toFile().length())).orElseThrow(), 1000);
+        table = tables.max(Comparator.comparingLong(f -> f.toFile().length())).orElseThrow();
       }
+      damage(table, 1000);
       var seen = inspect();
       assertEquals(1, seen.exit);
       assertTrue(seen.out.contains("would end when it reads the damaged part"), seen.out);
 
       node.start().awaitReady();
-      assertThrows(
-          StatusRuntimeException.class,
-          () ->
-              node.maintenance()
-                  .snapshot(SnapshotRequest.getDefaultInstance())
-                  .forEachRemaining(_ -> {}));
+      var refusal =
+          assertThrows(
+              StatusRuntimeException.class,
+              () ->
+                  node.maintenance()
+                      .snapshot(SnapshotRequest.getDefaultInstance())
+                      .forEachRemaining(_ -> {}));
+      // After "unavailable", etcdctl would wait for this node for ever.
+      assertEquals(Status.Code.DATA_LOSS, refusal.getStatus().getCode());
+      assertTrue(refusal.getMessage().contains(table.toString()), refusal.getMessage());
       assertEndsAsDamaged(node, 1);
 
       node.start().awaitReady();

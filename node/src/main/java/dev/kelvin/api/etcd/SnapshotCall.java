@@ -166,7 +166,9 @@ final class SnapshotCall extends ServerCall.Listener<byte[]>
       outbox.cutOff(Statuses.of(ApiError.NO_SPACE));
     } catch (IOException | IllegalStateException | StoreException e) {
       LOG.infof("snapshot for a client broken off: %s", e.getMessage());
-      outbox.cutOff(Statuses.of(ApiError.STOPPED));
+      var cause = e instanceof IOException ? e.getCause() : e;
+      boolean damaged = cause instanceof StoreException failure && failure.isDamage();
+      outbox.cutOff(Statuses.of(damaged ? ApiError.dataLoss(e.getMessage()) : ApiError.STOPPED));
     } catch (RuntimeException e) {
       LOG.error("snapshot for a client failed", e);
       outbox.cutOff(Statuses.of(ApiError.INTERNAL_ERROR));
