@@ -10,6 +10,7 @@ import jakarta.json.Json;
 import jakarta.json.JsonException;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonReaderFactory;
+import java.io.ByteArrayOutputStream;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -17,6 +18,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodySubscribers;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +82,7 @@ final class GatewayClient {
             post.build(),
             head -> {
               lines.http = head.statusCode();
-              return BodySubscribers.fromLineSubscriber(lines);
+              return BodySubscribers.fromSubscriber(lines);
             });
     exchange.whenComplete((_, error) -> lines.end(error));
     return exchange;
@@ -104,8 +107,12 @@ final class GatewayClient {
     }
   }
 
-  /** One message a line. */
-  private static final class Lines implements Flow.Subscriber<String> {
+  /**
+   * One message a line. The JDK's subscriber for lines takes quadratic time, and etcd sends lines
+   * of several megabytes.
+   */
+  private static final class Lines implements Flow.Subscriber<List<ByteBuffer>> {
+    private final ByteArrayOutputStream unfinished = new ByteArrayOutputStream();
     private final Rpc rpc;
     private final StreamObserver<Message> answers;
     private int http;
@@ -122,7 +129,22 @@ final class GatewayClient {
     }
 
     @Override
-    public void onNext(String line) {
+    public void onNext(List<ByteBuffer> buffers) {
+      for (var buffer : buffers) {
+        while (buffer.hasRemaining()) {
+          byte next = buffer.get();
+          if (next == '\n') {
+            endLine();
+          } else {
+            unfinished.write(next);
+          }
+        }
+      }
+    }
+
+    private void endLine() {
+      var line = unfinished.toString(StandardCharsets.UTF_8);
+      unfinished.reset();
       try {
         var json = read(line);
         boolean stream = !rpc.method.getType().serverSendsOneMessage();
@@ -178,7 +200,9 @@ final class GatewayClient {
 
     @Override
     public void onComplete() {
-      // The exchange ends, too.
+      if (unfinished.size() > 0) {
+        endLine();
+      }
     }
   }
 }
