@@ -29,14 +29,17 @@ class PacedPutsTest {
     server.close();
   }
 
-  private PacedPuts.Result run() throws InterruptedException {
-    return PacedPuts.run(connections, 200, () -> Pause.until(System.nanoTime() + LENGTH.toNanos()));
+  private void awaitTenPuts() {
+    long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+    while (server.data.size() < 10 && System.nanoTime() < deadline) {
+      Pause.until(System.nanoTime() + Duration.ofMillis(5).toNanos());
+    }
   }
 
   @Test
   void eachPutIsAcknowledgedOrFailed() throws InterruptedException {
     server.putsToRefuse.set(3);
-    var result = run();
+    var result = PacedPuts.run(connections, 200, this::awaitTenPuts);
     assertEquals(3, result.failed());
     assertEquals(server.data.size(), result.latency().getTotalCount());
     assertTrue(result.millis(50) > 0 && result.millis(50) <= result.millis(99));
@@ -45,7 +48,8 @@ class PacedPutsTest {
   @Test
   void withoutAcknowledgementsThereIsNoLatencyAndOneGap() throws InterruptedException {
     server.putsToRefuse.set(Integer.MAX_VALUE);
-    var result = run();
+    var result =
+        PacedPuts.run(connections, 200, () -> Pause.until(System.nanoTime() + LENGTH.toNanos()));
     assertTrue(Double.isNaN(result.millis(99)));
     assertTrue(result.longestGap().compareTo(LENGTH) >= 0, result.longestGap()::toString);
   }
