@@ -15,6 +15,7 @@ import dev.kelvin.store.MemberChange;
 import dev.kelvin.store.Restoration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +24,8 @@ import java.util.concurrent.TimeoutException;
 /** Checks the admin calls that change this node itself, and carries them out. */
 public final class NodeAdmin implements AdminService.Life {
   private static final long ANSWER_SECONDS = 20;
+  private static final ApiError LAST_VOTER =
+      ApiError.failedPrecondition("the last voter cannot leave; let another node join first");
 
   private final ManagedNode node;
   private final AdminClient others;
@@ -119,7 +122,8 @@ public final class NodeAdmin implements AdminService.Life {
     var refusal = await(outcome);
     // If the member is not found, an earlier call has removed it and got no answer.
     if (refusal.isPresent() && !refusal.get().equals(ApiError.MEMBER_NOT_FOUND)) {
-      throw refused(refusal.get());
+      boolean last = node.cluster().membership().voters().equals(Set.of(identity.memberId()));
+      throw refused(last ? LAST_VOTER : refusal.get());
     }
     letOthersLearnOfRemoval();
     node.removed();

@@ -5,6 +5,7 @@ import dev.kelvin.raft.Message.InstallSnapshot;
 import dev.kelvin.store.ClusterState;
 import dev.kelvin.store.FileCheck;
 import dev.kelvin.store.StateMachine.Snapshot;
+import dev.kelvin.store.StoreException;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.netty.channel.ChannelOption;
@@ -153,7 +154,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
                     meters.of(message.to()))
                 .send();
             success = true;
-          } catch (IOException e) {
+          } catch (IOException | StoreException e) {
             LOG.warnf(
                 "snapshot to %016x at %s failed: %s", message.to(), target.address, e.getMessage());
           } catch (InterruptedException e) {

@@ -12,6 +12,7 @@ import dev.kelvin.proto.peer.SnapshotHeld;
 import dev.kelvin.proto.peer.SnapshotPart;
 import dev.kelvin.raft.Message.InstallSnapshot;
 import dev.kelvin.store.FileCheck;
+import dev.kelvin.store.StoreException;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.io.InputStream;
@@ -109,6 +110,7 @@ final class SnapshotSender {
    * Sends the snapshot. An interrupt ends this at once, at the latest after the current chunk.
    *
    * @throws IOException if the member did not confirm within the limits that it has everything
+   * @throws StoreException if a file fails its {@link FileCheck}
    */
   void send() throws IOException, InterruptedException {
     manifest = SnapshotManifest.of(directory);

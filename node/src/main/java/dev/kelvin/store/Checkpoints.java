@@ -1,6 +1,8 @@
 package dev.kelvin.store;
 
 import dev.kelvin.raft.SnapshotMeta;
+import dev.kelvin.store.StateMachine.BadSnapshotException;
+import dev.kelvin.store.StateMachine.Snapshot;
 import java.nio.file.Path;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.Env;
@@ -30,7 +32,28 @@ final class Checkpoints {
     }
   }
 
-  static SnapshotMeta meta(Meta meta) {
+  /**
+   * Opens a checkpoint that another node has sent.
+   *
+   * @throws BadSnapshotException if it cannot be opened, or is not what was announced
+   */
+  static OpenStore open(Env env, Snapshot snapshot, StoreConfig config, StoreMeter meter) {
+    OpenStore opened;
+    try {
+      opened = new OpenStore(Database.open(env, snapshot.path(), config, false), config, meter);
+    } catch (RocksDBException | RuntimeException e) {
+      throw new BadSnapshotException("the snapshot's files cannot be opened", e);
+    }
+    var found = meta(opened.meta());
+    if (!found.equals(snapshot.meta())) {
+      opened.close();
+      throw new BadSnapshotException(
+          "the snapshot is of " + found + ", not " + snapshot.meta(), null);
+    }
+    return opened;
+  }
+
+  private static SnapshotMeta meta(Meta meta) {
     return new SnapshotMeta(
         meta.applied().index(), meta.applied().term(), meta.cluster().membership());
   }

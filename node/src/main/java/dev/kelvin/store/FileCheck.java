@@ -1,6 +1,5 @@
 package dev.kelvin.store;
 
-import java.io.IOException;
 import java.nio.file.Path;
 
 /**
@@ -10,7 +9,7 @@ import java.nio.file.Path;
 @FunctionalInterface
 public interface FileCheck {
   /**
-   * @throws IOException if the file is damaged or cannot be read
+   * @throws StoreException if the file is damaged or cannot be read
    */
-  void verify(Path file) throws IOException;
+  void verify(Path file);
 }

@@ -87,7 +87,8 @@ public final class SnapshotExport implements AutoCloseable {
    *
    * @param most length of the result, unless fewer bytes are left
    * @return null after the last bytes
-   * @throws IOException when the copy is damaged, cannot be read, or was closed
+   * @throws IOException when the copy cannot be read or was closed
+   * @throws StoreException when a file fails its {@link FileCheck}
    */
   public byte[] next(int most) throws IOException {
     if (remaining == 0) {

@@ -8,16 +8,11 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.raft.Entry;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.rocksdb.RocksDBException;
@@ -39,12 +34,7 @@ public final class Store implements StateMachine, Reader {
   private final RemovalWaiters removals = new RemovalWaiters();
   private volatile ChangeListener changeListener = ChangeListener.NOBODY;
   private volatile LeaseListener leaseListener = LeaseListener.NOBODY;
-
-  /** Copies that are not closed yet. */
-  private final Set<SnapshotExport> exports = ConcurrentHashMap.newKeySet();
-
-  /** The read lock is held while a copy is made. */
-  private final ReadWriteLock exporting = new ReentrantReadWriteLock();
+  private final Exports exports = new Exports(this, this::verify);
 
   private Store(StoreDirectory directory, StoreConfig config) {
     this.directory = directory;
@@ -375,20 +365,20 @@ public final class Store implements StateMachine, Reader {
    * The {@link FileCheck} for checkpoints. A damaged file is a {@link #failure} of this store,
    * which shares it.
    */
-  public void verify(Path file) throws IOException {
+  public void verify(Path file) {
     try {
       Checkpoints.verify(file, live.database().path());
     } catch (StoreException e) {
-      failIfDamaged(e);
-      throw new IOException(e.getMessage(), e);
+      throw failIfDamaged(e);
     }
   }
 
   /** Other failures to read a checkpoint do not concern this store: it may just be deleted. */
-  private void failIfDamaged(RuntimeException e) {
-    if (e instanceof StoreException failed && failed.isDamage()) {
-      failure = failed;
+  private StoreException failIfDamaged(StoreException e) {
+    if (e.isDamage()) {
+      failure = e;
     }
+    return e;
   }
 
   @Override
@@ -398,33 +388,16 @@ public final class Store implements StateMachine, Reader {
 
   @Override
   public SnapshotExport export(long savedAt, String writer) {
-    exporting.readLock().lock();
     try {
-      if (closed) {
-        throw new IllegalStateException("the store is closed");
-      }
-      var snapshot = checkpoint();
-      try {
-        var path = Path.of(snapshot.path());
-        var header = SnapshotHeaders.of(path, savedAt, writer, () -> closed);
-        var export =
-            new SnapshotExport(
-                header, path, this::verify, exports::remove, () -> discard(snapshot));
-        exports.add(export);
-        return export;
-      } catch (RuntimeException e) {
-        failIfDamaged(e);
-        discard(snapshot);
-        throw e;
-      }
-    } finally {
-      exporting.readLock().unlock();
+      return exports.create(savedAt, writer);
+    } catch (StoreException e) {
+      throw failIfDamaged(e);
     }
   }
 
   @Override
   public void install(Snapshot snapshot) {
-    var next = openSnapshot(snapshot);
+    var next = Checkpoints.open(directory.env(), snapshot, config, meter);
     var old = live;
     try {
       directory.adopt(snapshot.path());
@@ -443,24 +416,6 @@ public final class Store implements StateMachine, Reader {
       // The installation is complete. The next start deletes what is left of the old database.
       return;
     }
-  }
-
-  private OpenStore openSnapshot(Snapshot snapshot) {
-    OpenStore opened;
-    try {
-      opened =
-          new OpenStore(
-              Database.open(directory.env(), snapshot.path(), config, false), config, meter);
-    } catch (RocksDBException | RuntimeException e) {
-      throw new BadSnapshotException("the snapshot's files cannot be opened", e);
-    }
-    var found = Checkpoints.meta(opened.meta());
-    if (!found.equals(snapshot.meta())) {
-      opened.close();
-      throw new BadSnapshotException(
-          "the snapshot is of " + found + ", not " + snapshot.meta(), null);
-    }
-    return opened;
   }
 
   @Override
@@ -510,13 +465,7 @@ public final class Store implements StateMachine, Reader {
       closed = true;
       live.close();
       removals.close();
-      // Delete the copies now: whoever opens the directory next can use their names again.
-      exporting.writeLock().lock();
-      try {
-        List.copyOf(exports).forEach(SnapshotExport::abandon);
-      } finally {
-        exporting.writeLock().unlock();
-      }
+      exports.close();
     }
   }
 }

@@ -283,6 +283,9 @@ class ReconfigurationIT {
       survivor.awaitReady();
       assertEquals("1", Kv.read(survivor, "a"));
       assertEquals(1, list(survivor).size());
+      refused(
+          "kelvin: the last voter cannot leave; let another node join first",
+          () -> survivor.care().leave(LeaveRequest.getDefaultInstance()));
 
       // A lost member comes back from the dead: it is not let in as it is.
       var lost = cluster.nodes.get(1).start();

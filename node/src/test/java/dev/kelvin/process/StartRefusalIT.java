@@ -163,8 +163,17 @@ class StartRefusalIT {
       assertEndsAsDamaged(node, 1);
 
       node.start().awaitReady();
-      joiner.start("--join", node.peerAddress());
+      try (var sound = new NodeProcess(dir, "n3").start("--bootstrap").awaitReady()) {
+        var file = dir.resolve("backup").toString();
+        var saved = KelvinCommand.of(node, sound).run("snapshot", "save", file);
+        assertEquals(0, saved.exit(), saved.err());
+        assertTrue(saved.err().contains("the store is damaged"), saved.err());
+      }
       assertEndsAsDamaged(node, 2);
+
+      node.start().awaitReady();
+      joiner.start("--join", node.peerAddress());
+      assertEndsAsDamaged(node, 3);
       assertFalse(joiner.output().contains("took over a snapshot"), joiner.output());
     }
   }

@@ -166,8 +166,7 @@ final class SnapshotCall extends ServerCall.Listener<byte[]>
       outbox.cutOff(Statuses.of(ApiError.NO_SPACE));
     } catch (IOException | IllegalStateException | StoreException e) {
       LOG.infof("snapshot for a client broken off: %s", e.getMessage());
-      var cause = e instanceof IOException ? e.getCause() : e;
-      boolean damaged = cause instanceof StoreException failure && failure.isDamage();
+      boolean damaged = e instanceof StoreException failure && failure.isDamage();
       outbox.cutOff(Statuses.of(damaged ? ApiError.dataLoss(e.getMessage()) : ApiError.STOPPED));
     } catch (RuntimeException e) {
       LOG.error("snapshot for a client failed", e);
