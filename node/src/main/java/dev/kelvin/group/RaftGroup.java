@@ -3,10 +3,12 @@ package dev.kelvin.group;
 import dev.kelvin.compaction.Compactor;
 import dev.kelvin.config.NodeConfig;
 import dev.kelvin.config.ReplicationSettings;
+import dev.kelvin.config.StorageSettings;
 import dev.kelvin.datadir.DataCheck;
 import dev.kelvin.datadir.DataDirectory;
 import dev.kelvin.datadir.Identity;
 import dev.kelvin.datadir.Ids;
+import dev.kelvin.datadir.StartException;
 import dev.kelvin.datadir.Storage;
 import dev.kelvin.lease.LeaseClient;
 import dev.kelvin.lease.LeaseForwarder;
@@ -30,11 +32,14 @@ import dev.kelvin.store.CommandCodec;
 import dev.kelvin.store.FileStoreDirectory;
 import dev.kelvin.store.NoSpaceException;
 import dev.kelvin.store.Store;
+import dev.kelvin.store.StoreInspection;
 import dev.kelvin.watch.WatchLimits;
 import dev.kelvin.watch.Watches;
 import io.grpc.Status;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -119,14 +124,13 @@ public final class RaftGroup implements AutoCloseable {
           "deleted from %s what an interrupted snapshot had left: %s",
           directory.store(), storeDirectory.leftovers());
     }
-    var store = DataCheck.open(directory.store(), () -> Storage.openStore(storeDirectory, storage));
     var logDisk = new MeteredDisk(new FileDisk(directory.raft()));
-    DurableLog log;
+    var log = DataCheck.open(directory.raft(), () -> Storage.openLog(logDisk, storage));
+    Store store;
     try {
-      DataCheck.cluster(directory.store(), store.cluster().id(), identity);
-      log = DataCheck.open(directory.raft(), () -> Storage.openLog(logDisk, storage));
+      store = openStore(directory, storeDirectory, storage, identity, log);
     } catch (RuntimeException e) {
-      store.close();
+      log.close();
       throw e;
     }
     var self = new PeerIdentity(identity.clusterId(), identity.memberId(), identity.incarnation());
@@ -189,6 +193,13 @@ public final class RaftGroup implements AutoCloseable {
             () -> {
               replica.trySpaceAgain();
               store.failure().ifPresent(events::fatal);
+              // The open files of a deleted directory still take writes. The interrupt comes when
+              // the group closes, before its data may be set aside.
+              if (Files.notExists(directory.raft()) && !Thread.currentThread().isInterrupted()) {
+                events.fatal(
+                    new NoSuchFileException(
+                        directory.raft().toString(), null, "the log was deleted or moved"));
+              }
             });
     var watches = new Watches(store, WatchLimits.STANDARD);
     store.listen(watches);
@@ -244,6 +255,32 @@ public final class RaftGroup implements AutoCloseable {
         defragmentation,
         events,
         measures);
+  }
+
+  private static Store openStore(
+      DataDirectory directory,
+      FileStoreDirectory files,
+      StorageSettings storage,
+      Identity identity,
+      DurableLog log) {
+    if (log.firstIndex() > 1) {
+      // RocksDB takes some damage to its list of files for the end of that list, and deletes the
+      // other files when it opens. That may happen only if the log has what was in them.
+      var applied = DataCheck.open(directory.store(), () -> StoreInspection.applied(files));
+      RaftReplica.mismatch(log, applied, true)
+          .ifPresent(
+              why -> {
+                throw new StartException(why);
+              });
+    }
+    var store = DataCheck.open(directory.store(), () -> Storage.openStore(files, storage));
+    try {
+      DataCheck.cluster(directory.store(), store.cluster().id(), identity);
+      return store;
+    } catch (RuntimeException e) {
+      store.close();
+      throw e;
+    }
   }
 
   /** Returns the size that the store can reach until only the reserve is left on the disk. */

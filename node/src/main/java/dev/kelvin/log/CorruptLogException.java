@@ -7,15 +7,20 @@ package dev.kelvin.log;
 public final class CorruptLogException extends RuntimeException {
   private static final long serialVersionUID = 1;
   private static final String REMEDY =
-      "; restore this member: stop it, move its data directory away, remove the member from the"
+      "restore this member: stop it, move its data directory away, remove the member from the"
           + " cluster and join it again";
 
   CorruptLogException(String file, long offset, String what) {
-    super("log file " + file + ", offset " + offset + ": " + what + REMEDY);
+    super("log file " + file + ", offset " + offset + ": " + what + "; " + REMEDY);
   }
 
   private CorruptLogException(String message) {
     super(message);
+  }
+
+  static CorruptLogException missing(long segment) {
+    return new CorruptLogException(
+        "log file " + Segment.name(segment) + " is missing; put it back, or " + REMEDY);
   }
 
   static CorruptLogException newerFormat(String file, int version) {

@@ -119,13 +119,20 @@ public final class DurableLog implements EntrySource, AutoCloseable {
       }
       segments.add(new Segment(header, file, file.size()));
     }
+    for (int i = 1; i < segments.size(); i++) {
+      long expected = segments.get(i - 1).header.number() + 1;
+      if (segments.get(i).header.number() != expected) {
+        throw CorruptLogException.missing(expected);
+      }
+    }
+    files.checkNewest(segments.getLast());
     Recovery recovery = new Recovery(index);
     for (int i = 0; i < segments.size(); i++) {
       Segment s = segments.get(i);
       if (i == 0) {
         index.restart(s);
       } else {
-        follow(segments.get(i - 1), s);
+        follow(s);
       }
       boolean newest = i == segments.size() - 1;
       position = recovery.replay(s, newest ? -1 : segments.get(i + 1).header.previousEnd());
@@ -145,14 +152,8 @@ public final class DurableLog implements EntrySource, AutoCloseable {
     return this;
   }
 
-  private void follow(Segment before, Segment s) {
+  private void follow(Segment s) {
     SegmentHeader h = s.header;
-    if (h.number() != before.header.number() + 1) {
-      throw new CorruptLogException(
-          Segment.name(before.header.number() + 1),
-          0,
-          "the segment is missing; entries from index " + (index.last() + 1) + " on are lost");
-    }
     if (h.baseIndex() < index.first() - 1
         || h.baseIndex() > index.last()
         || index.term(h.baseIndex()) != h.baseTerm()) {

@@ -3,12 +3,21 @@ package dev.kelvin.log;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
 
 /** Creates, reuses and deletes segment files. A crash at any step leaves a readable log. */
 final class SegmentFiles {
   private static final String TEMPORARY = "new.tmp";
   private static final String SPARE_TEMPORARY = "spare.tmp";
   private static final String SPARE = ".spare";
+
+  /**
+   * Name of an empty file: the number and the size of the newest segment. It can be out of date or
+   * missing, for example after an earlier version ran.
+   */
+  private static final Pattern NEWEST =
+      Pattern.compile("([0-7][0-9a-f]{15})-([0-9]{1,18})\\.newest");
 
   /**
    * Name of the spare that {@link #prepareSpare} creates, and only if there is no spare. The spares
@@ -103,7 +112,46 @@ final class SegmentFiles {
     String name = Segment.name(header.number());
     disk.rename(from, name);
     disk.sync();
+    markNewest(header.number(), size);
     return new Segment(header, file, size);
+  }
+
+  private void markNewest(long number, long size) {
+    String name = String.format(Locale.ROOT, "%016x-%d.newest", number, size);
+    try {
+      var old = disk.list().stream().filter(NEWEST.asMatchPredicate()).findFirst();
+      if (old.isEmpty()) {
+        disk.create(name).close();
+      } else if (!old.get().equals(name)) {
+        disk.rename(old.get(), name);
+      }
+    } catch (IOException e) {
+      // The disk may be full, and the log works without the file. The next segment brings another
+      // try.
+    }
+  }
+
+  /**
+   * Checks the last segment that was found. Records that were lost with a file, or with its end,
+   * leave no other trace.
+   *
+   * @throws CorruptLogException if a later segment is missing, or this one is cut short
+   */
+  void checkNewest(Segment last) throws IOException {
+    for (String name : disk.list()) {
+      var mark = NEWEST.matcher(name);
+      if (mark.matches()) {
+        long number = Long.parseLong(mark.group(1), 16);
+        long size = Long.parseLong(mark.group(2));
+        if (number > last.header.number()) {
+          throw CorruptLogException.missing(last.header.number() + 1);
+        }
+        if (number == last.header.number() && size > last.fileSize) {
+          throw new CorruptLogException(
+              last.name(), last.fileSize, "file is cut short, had " + size);
+        }
+      }
+    }
   }
 
   /**

@@ -237,14 +237,7 @@ final class Leadership {
       return;
     }
     if (response.index() > log.lastIndex()) {
-      throw new IllegalStateException(
-          "member "
-              + response.from()
-              + " has entry "
-              + response.index()
-              + " of a leader whose log ends at "
-              + log.lastIndex()
-              + "; was a log damaged?");
+      throw LostEntriesException.ofLeader(response.from(), response.index(), log.lastIndex());
     }
     if (peer.accepted(response.index(), log.firstIndex())) {
       advanceCommit();

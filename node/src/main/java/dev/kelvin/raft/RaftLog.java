@@ -260,8 +260,7 @@ final class RaftLog {
       return;
     }
     if (index > lastIndex()) {
-      throw new IllegalStateException(
-          "commit " + index + " is beyond the log's end " + lastIndex() + "; was the log damaged?");
+      throw LostEntriesException.ofFollower(index, lastIndex());
     }
     commit = index;
   }

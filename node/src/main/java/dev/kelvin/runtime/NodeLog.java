@@ -3,6 +3,7 @@ package dev.kelvin.runtime;
 import dev.kelvin.datadir.DataCheck;
 import dev.kelvin.log.CorruptLogException;
 import dev.kelvin.log.FatalLogException;
+import dev.kelvin.raft.LostEntriesException;
 import dev.kelvin.raft.Message;
 import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.raft.SnapshotMeta;
@@ -11,6 +12,7 @@ import dev.kelvin.store.ClusterState;
 import dev.kelvin.store.Member;
 import dev.kelvin.store.StoreException;
 import dev.kelvin.store.UnknownFormatException;
+import java.nio.file.NoSuchFileException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -96,6 +98,15 @@ final class NodeLog {
       transferTerm = 0;
       leader(term, 0);
     }
+  }
+
+  /**
+   * @param informant the member at whose address the recovered cluster answered
+   */
+  void superseded(long clusterId, long informant) {
+    LOG.errorf(
+        "cluster %016x was recovered without this member, says the node at the address of %s, so this member stops. To come back as a new member, have its data set aside (kelvin admin set-aside) or empty the directory, then join. To keep the old cluster instead, stop all nodes of the new one and restart this node",
+        clusterId, name(informant));
   }
 
   ReplicaEvents events(Consumer<Throwable> fatal) {
@@ -226,9 +237,12 @@ final class NodeLog {
               LOG.fatalf(
                   "%s cannot go on: %s; if a file is damaged, %s",
                   self, e.getMessage(), DataCheck.REMEDY);
-          case FatalLogException e -> LOG.fatalf("%s cannot go on: %s", self, e.getMessage());
-          case CorruptLogException e -> LOG.fatalf("%s cannot go on: %s", self, e.getMessage());
-          case UnknownFormatException e -> LOG.fatalf("%s cannot go on: %s", self, e.getMessage());
+          case FatalLogException _,
+              CorruptLogException _,
+              UnknownFormatException _,
+              LostEntriesException _,
+              NoSuchFileException _ ->
+              LOG.fatalf("%s cannot go on: %s", self, cause.getMessage());
           default -> LOG.fatalf(cause, "%s cannot go on: %s", self, cause.getMessage());
         }
         fatal.accept(cause);

@@ -13,6 +13,8 @@ import org.rocksdb.SstFileReader;
 
 /** Makes and reads checkpoints: copies of the database that share its table files. */
 final class Checkpoints {
+  private static final int OPEN_FILES = 20;
+
   private Checkpoints() {}
 
   static void create(Database database, String path) {
@@ -24,11 +26,18 @@ final class Checkpoints {
   }
 
   static SnapshotMeta meta(Env env, String path) {
-    try (var options = new Options().setEnv(env);
+    return meta(read(env, path));
+  }
+
+  /** Reads the state of a database, and changes none of its files. */
+  static Meta read(Env env, String path) {
+    RocksDB.loadLibrary();
+    // Without a limit, RocksDB opens all table files at once.
+    try (var options = new Options().setEnv(env).setMaxOpenFiles(OPEN_FILES);
         var db = RocksDB.openReadOnly(options, path)) {
-      return meta(Meta.decode(db.get(Meta.ROW)));
+      return Meta.decode(db.get(Meta.ROW));
     } catch (RocksDBException e) {
-      throw new StoreException(e);
+      throw StoreException.opening(e);
     }
   }
 

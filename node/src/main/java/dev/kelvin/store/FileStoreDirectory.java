@@ -103,7 +103,10 @@ public final class FileStoreDirectory implements StoreDirectory {
 
   private String liveName() throws IOException {
     var pointer = directory.resolve(POINTER);
-    String name = Files.exists(pointer) ? Files.readString(pointer).strip() : null;
+    String name =
+        Files.exists(pointer)
+            ? Files.readString(pointer, StandardCharsets.ISO_8859_1).strip()
+            : null;
     refuseUnknown(pointer, name);
     return name;
   }
@@ -159,6 +162,23 @@ public final class FileStoreDirectory implements StoreDirectory {
       throw new IllegalStateException(
           "file %s names \"%s\", and there is no such database; put the file or the database back"
               .formatted(pointer, name));
+    } else {
+      refuseWithoutCurrent(directory.resolve(name));
+    }
+  }
+
+  /** RocksDB would take such a database for a new one, and delete its files. */
+  private static void refuseWithoutCurrent(Path database) throws IOException {
+    var current = database.resolve("CURRENT");
+    if (Files.exists(current)) {
+      return;
+    }
+    try (var data = Files.newDirectoryStream(database, "*.{sst,log}")) {
+      if (data.iterator().hasNext()) {
+        throw new IllegalStateException(
+            "file %s is missing; put it back, with a line that names the newest file MANIFEST-* beside it"
+                .formatted(current));
+      }
     }
   }
 

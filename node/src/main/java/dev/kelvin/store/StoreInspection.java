@@ -1,6 +1,7 @@
 package dev.kelvin.store;
 
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,13 @@ public record StoreInspection(
     long revision,
     long compactRevision,
     ClusterState cluster) {
+
+  /** Returns the last entry that a store has applied, and reads nothing else. */
+  public static Position applied(StoreDirectory directory) {
+    return Files.exists(Path.of(directory.live(), "CURRENT"))
+        ? Checkpoints.read(directory.env(), directory.live()).applied()
+        : Position.START;
+  }
 
   /**
    * Inspects a database and verifies the checksums of all its files.

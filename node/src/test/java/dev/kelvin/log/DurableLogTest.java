@@ -219,12 +219,27 @@ class DurableLogTest {
     SimDisk gap = new SimDisk(1);
     fresh(gap).append(null, run(1, 60, 1, 200));
     gap.delete(Segment.name(2));
-    assertThrows(CorruptLogException.class, () -> open(gap));
+    String missing = assertThrows(CorruptLogException.class, () -> open(gap)).getMessage();
+    assertTrue(missing.contains(Segment.name(2) + " is missing"), missing);
     SimDisk newer = new SimDisk(1);
     fresh(newer).close();
     newer.open(FIRST).write(java.nio.ByteBuffer.allocate(4).putInt(0, 2), 8);
     String message = assertThrows(CorruptLogException.class, () -> open(newer)).getMessage();
     assertTrue(message.contains("this build reads version 1"), message);
+  }
+
+  @Test
+  void theLossOfTheNewestSegmentIsRefusedUnlessAnEarlierVersionWroteTheLog() throws Exception {
+    SimDisk disk = new SimDisk(1);
+    DurableLog log = fresh(disk);
+    log.append(null, run(1, 60, 1, 200));
+    log.sync();
+    String newest = Segment.name(SegmentFiles.numbers(disk).length);
+    disk.delete(newest);
+    String message = assertThrows(CorruptLogException.class, () -> open(disk)).getMessage();
+    assertTrue(message.contains(newest + " is missing"), message);
+    disk.delete(disk.list().stream().filter(n -> n.endsWith(".newest")).findAny().orElseThrow());
+    assertTrue(open(disk).lastIndex() < 60);
   }
 
   @Test

@@ -178,6 +178,15 @@ class StartRefusalIT {
     }
   }
 
+  @Test
+  void aNodeWhoseDataIsDeletedEnds() throws Exception {
+    try (var node = new NodeProcess(dir, "n1").start("--bootstrap").awaitReady()) {
+      Files.move(dir.resolve("n1"), dir.resolve("gone"));
+      assertEquals(1, node.awaitExit());
+      assertTrue(node.output().contains("the log was deleted or moved"), node.output());
+    }
+  }
+
   private static void assertEndsAsDamaged(NodeProcess node, int times) throws Exception {
     assertEquals(1, node.awaitExit());
     var log = node.output();

@@ -367,6 +367,45 @@ public class StartRefusalTest {
   }
 
   @Test
+  void aNewestSegmentThatIsCutShort() throws Exception {
+    try (var file = new RandomAccessFile(raft().resolve(SEGMENT).toFile(), "rw")) {
+      file.setLength(1200);
+    }
+    assertRefused(SEGMENT, "file is cut short");
+  }
+
+  @Test
+  void aStoreWithoutTheFileThatNamesItsManifest() throws Exception {
+    var current = inDatabase("CURRENT", "");
+    Files.delete(current);
+    assertRefused(current + " is missing");
+    Files.writeString(current, inDatabase("MANIFEST", "").getFileName() + "\n");
+    assertTrue(inspect().well);
+  }
+
+  @Test
+  void aManifestThatSeemsToEndEarlyCostsNoFileOfTheStore() throws Exception {
+    try (var log = Storage.openLog(new FileDisk(raft()), config(dir).storage())) {
+      log.reset(5, 1);
+    }
+    var manifest = inDatabase("MANIFEST", "");
+    var whole = Files.readAllBytes(manifest);
+    for (int size = whole.length; inspect().well; size -= 32) {
+      Files.write(manifest, Arrays.copyOf(whole, size));
+    }
+    assertRefused("the store has applied entry 0", "MANIFEST");
+    Files.write(manifest, whole);
+    var repaired = inspect();
+    assertTrue(repaired.well, repaired.text);
+  }
+
+  @Test
+  void aGarbledNameOfTheLiveDatabase() throws Exception {
+    Files.write(store().resolve("live"), new byte[] {(byte) 0xce});
+    assertRefused(store().resolve("live").toString(), "put the file or the database back");
+  }
+
+  @Test
   void aDamagedManifestOfTheStore() throws Exception {
     garble(inDatabase("MANIFEST", ""), 40);
     var message = refusal();
