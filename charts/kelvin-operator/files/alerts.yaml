@@ -125,6 +125,17 @@ groups:
         "kubectl -n {{ $labels.namespace }} describe kv" says why there is no new one. Otherwise replace the Secret or the files with
         the certificate. The nodes read it again by themselves.
 
+  - alert: KelvinDiskHangs
+    expr: kelvin_disk_hangs == 1
+    for: 1m
+    labels:
+      severity: critical
+    annotations:
+      summary: "The disk of {{ $labels.namespace }}/{{ $labels.pod }} hangs"
+      description: >-
+        The member answers, but it can write nothing, so it does not count for a quorum. Check its volume and its machine. The
+        member catches up by itself when the disk works again.
+
   - alert: KelvinSlowDisk
     expr: |-
       histogram_quantile(0.99, sum by (namespace, job, instance, pod, le) (

@@ -207,6 +207,8 @@ public record ApiError(int code, String text) {
       new ApiError(UNAVAILABLE, "kelvin: this node opens its data and serves no requests yet");
   public static final ApiError DISK_FULL =
       new ApiError(UNAVAILABLE, "kelvin: the disk of this node is full; ask another node");
+  public static final ApiError DISK_HANGS =
+      new ApiError(UNAVAILABLE, "kelvin: the disk of this node hangs; ask another node");
   public static final ApiError REMOVED =
       new ApiError(
           UNAVAILABLE, "kelvin: this node was removed from its cluster and serves no requests");

@@ -74,7 +74,10 @@ final class RaftLoop {
   private LoopMessage.SnapshotArrived arrived;
 
   /** The last value that was passed to {@link Raft#writesHang}. */
-  private boolean writesHang;
+  private volatile boolean writesHang;
+
+  /** Whether the others go on without this member while its writes hang. */
+  private volatile boolean overtaken;
 
   /** See {@link RaftReplica#awaitedTicks}. */
   private int awaitedTicks = 1;
@@ -291,7 +294,8 @@ final class RaftLoop {
         meter.lateHeartbeats.add(status.peers().size());
       }
       if (now / PATROL_TICKS != (now - ticks) / PATROL_TICKS) {
-        if (writesHang && raft.overtaken()) {
+        overtaken = writesHang && raft.overtaken();
+        if (overtaken) {
           turnAway();
         }
         proposer.retryHeld();
@@ -301,6 +305,14 @@ final class RaftLoop {
       sendSnapshots(status);
       sentSnapshots.releaseWhoCaughtUp(status, now, background::release);
     }
+  }
+
+  boolean writesHang() {
+    return writesHang;
+  }
+
+  boolean overtaken() {
+    return overtaken;
   }
 
   private void watchWrites(int ticks) {

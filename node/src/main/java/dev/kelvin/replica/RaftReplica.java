@@ -162,7 +162,7 @@ public final class RaftReplica implements Replica, Transport.Receiver {
   public static Optional<String> mismatch(DurableLog log, Position applied, boolean awaitsLog) {
     if (applied.index() < log.firstIndex() - 1) {
       return Optional.of(
-          "the store has applied entry %d, but the log begins at %d: they do not belong together. Put this member's store back, or remove the member and join again with an empty directory."
+          "the store has applied entry %d, but the log begins at %d: they do not belong together, or the store's file MANIFEST-* is damaged. Put this member's store back, or remove the member and join again with an empty directory."
               .formatted(applied.index(), log.firstIndex()));
     }
     if (!awaitsLog && !holds(log, applied)) {
@@ -224,6 +224,16 @@ public final class RaftReplica implements Replica, Transport.Receiver {
   @Override
   public boolean waitsForSpace() {
     return space.entriesWait() || status().applied() < refusedSnapshotIndex;
+  }
+
+  @Override
+  public boolean writesHang() {
+    return raftLoop.writesHang();
+  }
+
+  @Override
+  public boolean leftBehind() {
+    return raftLoop.overtaken() || lagsForLackOfSpace();
   }
 
   /**

@@ -106,4 +106,10 @@ public interface Replica {
 
   /** Whether the disk has no space for the next entries, or for a snapshot from the leader. */
   boolean waitsForSpace();
+
+  /** Whether a write of the log takes much too long. */
+  boolean writesHang();
+
+  /** Whether the others go on without this member, because its disk is full or hangs. */
+  boolean leftBehind();
 }

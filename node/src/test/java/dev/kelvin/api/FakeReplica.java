@@ -147,6 +147,16 @@ public final class FakeReplica implements Replica {
   }
 
   @Override
+  public boolean writesHang() {
+    return false;
+  }
+
+  @Override
+  public boolean leftBehind() {
+    return false;
+  }
+
+  @Override
   public long leaderSilenceTicks() {
     return 0;
   }

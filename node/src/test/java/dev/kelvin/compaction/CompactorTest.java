@@ -78,6 +78,16 @@ class CompactorTest {
         }
 
         @Override
+        public boolean writesHang() {
+          return false;
+        }
+
+        @Override
+        public boolean leftBehind() {
+          return false;
+        }
+
+        @Override
         public long leaderSilenceTicks() {
           return 0;
         }

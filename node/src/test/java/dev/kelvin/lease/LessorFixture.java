@@ -79,6 +79,16 @@ abstract class LessorFixture {
         }
 
         @Override
+        public boolean writesHang() {
+          return false;
+        }
+
+        @Override
+        public boolean leftBehind() {
+          return false;
+        }
+
+        @Override
         public long leaderSilenceTicks() {
           return 0;
         }

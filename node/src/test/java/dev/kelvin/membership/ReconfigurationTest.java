@@ -68,6 +68,16 @@ class ReconfigurationTest {
         }
 
         @Override
+        public boolean writesHang() {
+          return false;
+        }
+
+        @Override
+        public boolean leftBehind() {
+          return false;
+        }
+
+        @Override
         public long leaderSilenceTicks() {
           return 0;
         }

@@ -1,8 +1,12 @@
 package dev.kelvin.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kelvin.proto.etcdserverpb.SnapshotRequest;
+import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,17 +46,23 @@ class HangingDiskIT {
         other
             .leases()
             .leaseGrant(LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(TTL_SECONDS).build());
-        try (var keeper = new LeaseKeeper(cluster.nodes, at, Set.of(LEASE))) {
+        try (var keeper = new LeaseKeeper(cluster.nodes, at, Set.of(LEASE));
+            var watcher = new WatchClient(leader.clientAddress(), true, true)) {
+          watcher.watch("written", 0);
           disks.get(at).freeze();
           // The others commit the first without the leader; the next one waits for another.
           Kv.put(other, "written", "at once");
           Kv.put(other, "written", "meanwhile");
           int renewed = keeper.rounds();
           other.await("renewals", LIMIT, () -> keeper.rounds() >= renewed + RENEWALS);
+          assertTellsOfItsDisk(leader);
+          leader.await("ends the watch", LIMIT, () -> watcher.end != null);
+          assertEquals("etcdserver: no leader", watcher.end.getDescription());
           disks.get(at).thaw();
           leader.await("catches up", LIMIT, () -> leader.httpStatus("/readyz") == 200);
           assertEquals("meanwhile", Kv.read(leader, "written"));
           assertEquals(Set.of(), keeper.lost);
+          assertEquals(List.of(), leader.status().getErrorsList());
         }
       }
     } finally {
@@ -60,5 +70,16 @@ class HangingDiskIT {
         disk.close();
       }
     }
+  }
+
+  private static void assertTellsOfItsDisk(NodeProcess node) {
+    var text = "kelvin: the disk of this node hangs; ask another node";
+    assertEquals(List.of(text), node.status().getErrorsList());
+    assertEquals(1, Scrape.of(node).sum("kelvin_disk_hangs"));
+    var refusal =
+        assertThrows(
+            StatusRuntimeException.class,
+            () -> node.maintenance().snapshot(SnapshotRequest.getDefaultInstance()).next());
+    assertEquals(text, refusal.getStatus().getDescription());
   }
 }

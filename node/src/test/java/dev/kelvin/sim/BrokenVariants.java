@@ -133,6 +133,16 @@ final class BrokenVariants {
     }
 
     @Override
+    public boolean writesHang() {
+      return replica.writesHang();
+    }
+
+    @Override
+    public boolean leftBehind() {
+      return replica.leftBehind();
+    }
+
+    @Override
     public long leaderSilenceTicks() {
       return replica.leaderSilenceTicks();
     }

@@ -167,6 +167,9 @@ final class MaintenanceService {
     if (member.replica().waitsForSpace()) {
       response.addErrors(ApiError.DISK_FULL.text());
     }
+    if (member.replica().writesHang()) {
+      response.addErrors(ApiError.DISK_HANGS.text());
+    }
     reader.alarms().forEach(alarm -> response.addErrors(alarm.toString()));
     return new Outcome.Done(response.build());
   }

@@ -1,6 +1,7 @@
 package dev.kelvin.api.etcd;
 
 import dev.kelvin.error.ApiError;
+import dev.kelvin.runtime.LocalMember;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.task.PeriodicTask;
 import java.time.Duration;
@@ -88,8 +89,8 @@ final class OpenStreams {
 
   private void look() {
     streams.keySet().forEach(Stream::checkRights);
-    var member = node.member();
-    if (member.isPresent() && member.get().replica().status().leader() != 0) {
+    var replica = node.member().map(LocalMember::replica);
+    if (replica.filter(r -> r.status().leader() != 0 && !r.leftBehind()).isPresent()) {
       leaderless = 0;
     } else if (++leaderless >= PATIENCE) {
       streams.forEach(

@@ -81,6 +81,9 @@ final class SnapshotService implements AutoCloseable {
     if (error == null) {
       error = node.cluster().member(node.memberId()).isEmpty() ? JOINING : denial.get();
     }
+    if (error == null && node.member().filter(m -> m.replica().writesHang()).isPresent()) {
+      error = ApiError.DISK_HANGS;
+    }
     if (error == null && !places.tryAcquire()) {
       error = TOO_MANY;
     }
