@@ -1484,6 +1484,14 @@ spec:
                   and which member has the most data. Data that only the lost members
                   had is lost.
                 properties:
+                  bumpRevision:
+                    description: Number of revisions to skip. Skip more than the lost
+                      members can have used without the survivor. All revisions up
+                      to the new one count as compacted, so watches and informers
+                      are told to start again. Without this, they can miss events.
+                    maximum: 2.81474976710656E14
+                    minimum: 0.0
+                    type: integer
                   name:
                     description: Any word that differs from the name of the last recovery,
                       because the operator never repeats that one. If a quorum answers,

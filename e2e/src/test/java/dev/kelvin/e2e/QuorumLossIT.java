@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -72,6 +73,15 @@ class QuorumLossIT {
     assertEquals(recovered.members(), cluster.status().members());
     assertEquals(pods, cluster.pods());
     System.out.println("asked for twice more: " + checker.finish());
+
+    // The checker cannot follow revisions that are skipped.
+    cluster.moveLeader(survivor);
+    cluster.loseVolumes("demo-0", "demo-1");
+    cluster.awaitLostQuorum();
+    cluster.patch("{\"recovery\": {\"name\": \"bumped\", \"bumpRevision\": 1000000}}");
+    cluster.await("serves again", status -> status.is("Available"));
+    var fields = cluster.etcdctl("get acknowledged/0 --write-out fields");
+    assertTrue(Pattern.compile("\"Revision\" : 1[0-9]{6}").matcher(fields).find(), fields);
   }
 
   private void recover(String name, String survivor) {

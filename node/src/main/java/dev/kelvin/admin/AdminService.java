@@ -67,7 +67,7 @@ public final class AdminService extends CareGrpc.CareImplBase {
 
     void setAside(long member);
 
-    void recover(long member, long clusterId, long newClusterId);
+    void recover(RecoverRequest request);
   }
 
   /** Carries a refusal to the caller. */
@@ -175,10 +175,7 @@ public final class AdminService extends CareGrpc.CareImplBase {
 
   @Override
   public void recover(RecoverRequest request, StreamObserver<StatusResponse> answer) {
-    live(
-        answer,
-        () ->
-            life.recover(request.getMemberId(), request.getClusterId(), request.getNewClusterId()));
+    live(answer, () -> life.recover(request));
   }
 
   private void live(StreamObserver<StatusResponse> answer, Runnable step) {

@@ -63,8 +63,12 @@ public interface ManagedNode {
    */
   void setAside();
 
-  /** Makes this member the only one of a new cluster. */
-  void recover(long newClusterId);
+  /**
+   * Makes this member the only one of a new cluster.
+   *
+   * @param bump number of revisions to skip
+   */
+  void recover(long newClusterId, long bump);
 
   /** Ends the process, because a change failed halfway. Only a restart can continue. */
   void die(RuntimeException cause);

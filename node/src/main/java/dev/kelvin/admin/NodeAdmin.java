@@ -7,12 +7,11 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.membership.MemberChanges;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.peer.PeerAddress;
-import dev.kelvin.proto.care.State;
-import dev.kelvin.proto.care.StatusResponse;
-import dev.kelvin.raft.Quorum;
+import dev.kelvin.proto.care.RecoverRequest;
 import dev.kelvin.store.Member;
 import dev.kelvin.store.MemberChange;
 import dev.kelvin.store.Restoration;
+import dev.kelvin.store.RevisionBump;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -166,13 +165,25 @@ public final class NodeAdmin implements AdminService.Life {
   }
 
   @Override
-  public void recover(long member, long clusterId, long newClusterId) {
+  public void recover(RecoverRequest request) {
+    long member = request.getMemberId();
+    long clusterId = request.getClusterId();
+    long newClusterId = request.getNewClusterId();
     var identity = node.identity();
+    try {
+      RevisionBump.check(request.getBumpRevision());
+    } catch (IllegalArgumentException e) {
+      throw refused(ApiError.invalidArgument(e.getMessage()));
+    }
     if (newClusterId == 0 || newClusterId == clusterId) {
       throw refused(ApiError.invalidArgument("recover needs a cluster ID that is new"));
     }
-    if (identity.memberId() != member || !identity.isMember() || identity.removed()) {
+    if (identity.memberId() != member || !identity.isMember()) {
       throw refused(ApiError.failedPrecondition("this is not member %016x".formatted(member)));
+    }
+    if (identity.removed()) {
+      throw refused(
+          ApiError.failedPrecondition("this member was removed, or another one was recovered"));
     }
     if (identity.clusterId() == newClusterId) {
       return;
@@ -183,41 +194,8 @@ public final class NodeAdmin implements AdminService.Life {
               "this is a member of cluster %016x, not %016x"
                   .formatted(identity.clusterId(), clusterId)));
     }
-    refuseWhileQuorumAnswers(identity);
-    orDie(() -> node.recover(newClusterId));
-  }
-
-  private void refuseWhileQuorumAnswers(Identity self) {
-    var voters = node.cluster().members().stream().filter(m -> !m.learner()).toList();
-    if (voters.stream().noneMatch(m -> m.id() == self.memberId())) {
-      throw refused(
-          ApiError.failedPrecondition(
-              "this member is no voter: it may lack what was acknowledged"));
-    }
-    var asked =
-        voters.stream()
-            .filter(m -> m.id() != self.memberId())
-            .map(
-                m -> {
-                  var answer = new CompletableFuture<Optional<StatusResponse>>();
-                  others.status(m, answer::complete);
-                  return answer.thenApply(s -> s.filter(is -> votes(is, m, self)).isPresent());
-                })
-            .toList();
-    long answering = 1 + asked.stream().filter(NodeAdmin::await).count();
-    if (answering >= Quorum.majority(voters.size())) {
-      throw refused(
-          ApiError.failedPrecondition(
-              "%d of %d voters answer, a quorum: nothing to recover from"
-                  .formatted(answering, voters.size())));
-    }
-  }
-
-  /** Whether a voter answers as such. One that still opens its data votes soon. */
-  static boolean votes(StatusResponse status, Member member, Identity self) {
-    return (status.getState() == State.VOTER || status.getState() == State.STARTING)
-        && status.getMemberId() == member.id()
-        && status.getClusterId() == self.clusterId();
+    new SurvivorChecks(node, others).check(request.getBestOnly());
+    orDie(() -> node.recover(newClusterId, request.getBumpRevision()));
   }
 
   private void orDie(Runnable step) {
@@ -232,7 +210,7 @@ public final class NodeAdmin implements AdminService.Life {
     }
   }
 
-  private static <T> T await(CompletableFuture<T> outcome) {
+  static <T> T await(CompletableFuture<T> outcome) {
     try {
       return outcome.get(ANSWER_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {

@@ -5,6 +5,7 @@ import dev.kelvin.datadir.DataDirectory;
 import dev.kelvin.membership.MemberRegistration;
 import dev.kelvin.proto.care.State;
 import dev.kelvin.proto.care.StatusResponse;
+import dev.kelvin.store.RevisionBump;
 import java.io.IOException;
 import java.nio.file.Files;
 
@@ -34,6 +35,7 @@ public final class StatusReport {
             .setJsonAddress(config.advertisedAddresses().jsonAddress())
             .setFormat(MemberRegistration.FORMAT)
             .setCertificates(config.peerTls().digest())
+            .setMaxRecoveryBump(RevisionBump.MAX)
             .setJoinRefusal(node.joinRefusal())
             .setRestoreRefusal(
                 identity.isMember() || node.restorer().running() ? "" : node.restorer().refusal());

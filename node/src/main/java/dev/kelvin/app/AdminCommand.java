@@ -41,6 +41,13 @@ import java.util.concurrent.locks.LockSupport;
 final class AdminCommand {
   private static final Option NODE =
       Option.value("--node", "HOST:PORT", "127.0.0.1:2380", "Peer address of the node.");
+  private static final Option BUMP =
+      Option.value(
+          "--bump-revision",
+          "NUMBER",
+          "0",
+          "Skips revisions that the lost members may have used, and marks all up to there as"
+              + " compacted. Without this, clients can miss events.");
 
   private static final long DEADLINE_SECONDS = 40;
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -100,7 +107,7 @@ final class AdminCommand {
             task.parameters,
             (given, console) -> ParsedCommandLine.exit(new AdminCommand(console).run(task, given)),
             task.help)
-        .with(NODE)
+        .with(task == Task.RECOVER ? new Option[] {NODE, BUMP} : new Option[] {NODE})
         .with(TlsOptions.ALL.toArray(Option[]::new));
   }
 
@@ -125,7 +132,7 @@ final class AdminCommand {
     try {
       carryOut(
           task,
-          given.parameters(),
+          given,
           CareGrpc.newBlockingStub(channel).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS));
       return 0;
     } catch (StatusRuntimeException e) {
@@ -158,7 +165,8 @@ final class AdminCommand {
     return tls ? TlsFailure.reason(failure) : failure.getMessage();
   }
 
-  private void carryOut(Task task, List<String> parameters, CareBlockingStub node) {
+  private void carryOut(Task task, Given given, CareBlockingStub node) {
+    var parameters = given.parameters();
     switch (task) {
       case STATUS -> show(node.status(StatusRequest.getDefaultInstance()));
       case BOOTSTRAP -> {
@@ -195,16 +203,31 @@ final class AdminCommand {
         var level = parameters.isEmpty() ? "" : parameters.getFirst();
         out.println(node.logLevel(LogLevelRequest.newBuilder().setLevel(level).build()).getLevel());
       }
-      case RECOVER -> {
-        var found = node.status(StatusRequest.getDefaultInstance());
-        show(
-            node.recover(
-                RecoverRequest.newBuilder()
-                    .setMemberId(id(parameters))
-                    .setClusterId(found.getClusterId())
-                    .setNewClusterId(Ids.random())
-                    .build()));
-      }
+      case RECOVER -> show(recover(node, id(parameters), bump(given.text(BUMP.name()))));
+    }
+  }
+
+  private static StatusResponse recover(CareBlockingStub node, long member, long bump) {
+    var found = node.status(StatusRequest.getDefaultInstance());
+    if (bump > found.getMaxRecoveryBump()) {
+      throw new UsageException(
+          "the node's version has no " + BUMP.name() + "; upgrade it, or leave the option out");
+    }
+    return node.recover(
+        RecoverRequest.newBuilder()
+            .setMemberId(member)
+            .setClusterId(found.getClusterId())
+            .setNewClusterId(Ids.random())
+            .setBumpRevision(bump)
+            .setBestOnly(true)
+            .build());
+  }
+
+  private static long bump(String text) {
+    try {
+      return OptionParser.bump(text);
+    } catch (IllegalArgumentException e) {
+      throw new UsageException(BUMP.name() + ": " + e.getMessage() + ", got \"" + text + "\"");
     }
   }
 

@@ -6,6 +6,7 @@ import dev.kelvin.config.AdvertisedAddresses;
 import dev.kelvin.config.ReplicationSettings;
 import dev.kelvin.config.StorageSettings;
 import dev.kelvin.store.Restoration;
+import dev.kelvin.store.RevisionBump;
 import dev.kelvin.transport.TlsSettings;
 import java.math.BigInteger;
 import java.net.URI;
@@ -229,9 +230,9 @@ final class OptionParser {
         new Restoration(get(ServerOption.FROM_SNAPSHOT, OptionParser::path), bump, mark));
   }
 
-  private static long bump(String text) {
-    if (!text.matches("\\d{1,15}") || Long.parseLong(text) > Restoration.MAX_BUMP) {
-      throw new IllegalArgumentException("must be a number from 0 to " + Restoration.MAX_BUMP);
+  static long bump(String text) {
+    if (!text.matches("\\d{1,15}") || Long.parseLong(text) > RevisionBump.MAX) {
+      throw new IllegalArgumentException("must be a number from 0 to " + RevisionBump.MAX);
     }
     return Long.parseLong(text);
   }

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
  * @param promote whether the member becomes a voter by itself when it has caught up
  * @param removed whether the cluster has removed the member; it can never take part again
  * @param recovering new cluster ID of a recovery that is not complete; 0 if there is none
+ * @param bump number of revisions that this recovery skips
  * @param seeds peer URLs by member ID from the time of the join; used until the log contains the
  *     members
  */
@@ -23,6 +24,7 @@ public record Identity(
     boolean promote,
     boolean removed,
     long recovering,
+    long bump,
     Map<Long, String> seeds) {
   /**
    * The format of the data directory that this build writes, and the newest that it reads.
@@ -38,24 +40,25 @@ public record Identity(
   }
 
   public static Identity fresh(long incarnation) {
-    return new Identity(incarnation, 0, 0, false, false, 0, Map.of());
+    return new Identity(incarnation, 0, 0, false, false, 0, 0, Map.of());
   }
 
   public static Identity founder(long incarnation, long clusterId, long memberId) {
-    return new Identity(incarnation, clusterId, memberId, false, false, 0, Map.of());
+    return new Identity(incarnation, clusterId, memberId, false, false, 0, 0, Map.of());
   }
 
   public Identity asRemoved() {
-    return new Identity(incarnation, clusterId, memberId, promote, true, 0, seeds);
+    return new Identity(incarnation, clusterId, memberId, promote, true, 0, 0, seeds);
   }
 
   /** Records a decision to recover. The recovery must then be completed, also after a crash. */
-  public Identity recoveringTo(long newClusterId) {
-    return new Identity(incarnation, clusterId, memberId, promote, removed, newClusterId, seeds);
+  public Identity recoveringTo(long newClusterId, long revisions) {
+    return new Identity(
+        incarnation, clusterId, memberId, promote, removed, newClusterId, revisions, seeds);
   }
 
   public Identity recovered() {
-    return new Identity(incarnation, recovering, memberId, false, false, 0, Map.of());
+    return new Identity(incarnation, recovering, memberId, false, false, 0, 0, Map.of());
   }
 
   public boolean isMember() {
@@ -73,6 +76,7 @@ public record Identity(
         promote=%s
         removed=%s
         recovering=%016x
+        bump=%016x
         seeds=%s
         """
         .formatted(
@@ -83,6 +87,7 @@ public record Identity(
             promote,
             removed,
             recovering,
+            bump,
             new TreeMap<>(seeds)
                 .entrySet().stream()
                     .map(seed -> "%016x@%s".formatted(seed.getKey(), seed.getValue()))
@@ -128,6 +133,7 @@ public record Identity(
         Boolean.parseBoolean(values.get("promote")),
         Boolean.parseBoolean(values.get("removed")),
         hex(values.getOrDefault("recovering", "0")),
+        hex(values.getOrDefault("bump", "0")),
         seeds);
   }
 

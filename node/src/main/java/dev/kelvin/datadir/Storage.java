@@ -16,6 +16,7 @@ import dev.kelvin.store.MemberChange;
 import dev.kelvin.store.MemberChangeCodec;
 import dev.kelvin.store.NoSpaceException;
 import dev.kelvin.store.Restoration;
+import dev.kelvin.store.RevisionBump;
 import dev.kelvin.store.SnapshotFile;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.StoreConfig;
@@ -129,6 +130,12 @@ public final class Storage {
 
   public static Store openStore(FileStoreDirectory directory, StorageSettings settings) {
     return Store.open(directory, storeConfig(settings));
+  }
+
+  /** See {@link RevisionBump#apply}. */
+  public static void bump(DataDirectory directory, StorageSettings settings, long revisions) {
+    RevisionBump.apply(
+        FileStoreDirectory.open(directory.store()), storeConfig(settings), revisions);
   }
 
   public static DurableLog openLog(Disk disk, StorageSettings settings) {

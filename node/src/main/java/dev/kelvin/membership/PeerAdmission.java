@@ -32,13 +32,11 @@ public final class PeerAdmission implements PeerGate {
     }
     if (remote.clusterId() != identity.clusterId()) {
       return refusal(
-          "this is cluster %016x, not %016x%s"
-              .formatted(
-                  identity.clusterId(),
-                  remote.clusterId(),
-                  known.ancestors().contains(remote.clusterId())
-                      ? ", which it was recovered from: empty that data directory and join"
-                      : ""));
+          known.ancestors().contains(remote.clusterId())
+              ? "this is cluster %016x%s"
+                  .formatted(identity.clusterId(), recoveredFrom(remote.clusterId()))
+              : "this is cluster %016x, not %016x"
+                  .formatted(identity.clusterId(), remote.clusterId()));
     }
     if (to != identity.memberId()) {
       return refusal("this is member %016x, not %016x".formatted(identity.memberId(), to));
@@ -70,6 +68,18 @@ public final class PeerAdmission implements PeerGate {
     var removal = removal(member);
     return refusal.getCode() == removal.getCode()
         && removal.getDescription().equals(refusal.getDescription());
+  }
+
+  /** Returns whether a member was refused because its cluster was recovered as a new one. */
+  public static boolean saysRecovered(Status refusal, long cluster) {
+    return refusal.getCode() == Status.Code.FAILED_PRECONDITION
+        && String.valueOf(refusal.getDescription()).endsWith(recoveredFrom(cluster));
+  }
+
+  /** Members of all versions exchange this text, so it must not change. */
+  private static String recoveredFrom(long cluster) {
+    return ", not %016x, which it was recovered from: empty that data directory and join"
+        .formatted(cluster);
   }
 
   private static Status removal(long member) {

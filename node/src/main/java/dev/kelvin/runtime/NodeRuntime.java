@@ -252,6 +252,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
               response.getPromote(),
               false,
               0,
+              0,
               seeds));
     }
   }
@@ -331,6 +332,20 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
     var self = identity();
     if (PeerAdmission.saysRemoved(why, self.memberId())) {
       tasks.offer(() -> removed(self));
+    } else if (PeerAdmission.saysRecovered(why, self.clusterId())) {
+      tasks.offer(() -> superseded(self, member));
+    }
+  }
+
+  /**
+   * Stops this member, because it could form a second cluster with others that come back. This is
+   * not saved, so that a recovery by mistake does not end the old cluster for good.
+   */
+  private synchronized void superseded(Identity self, long informant) {
+    if (phase instanceof Phase.Running running && running.identity().equals(self)) {
+      nodeLog.superseded(self.clusterId(), informant);
+      stopMember(running, self.asRemoved());
+      whenRemoved.run();
     }
   }
 
@@ -361,14 +376,15 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
   @Override
   public synchronized void removed() {
     if (phase instanceof Phase.Running running) {
-      stopMember(running, running.identity().asRemoved());
+      var next = running.identity().asRemoved();
+      directory.save(next);
+      stopMember(running, next);
       sayRemoved();
     }
   }
 
   /** Stops the running member. Readers see the next phase before the group closes. */
   private void stopMember(Phase.Running running, Identity next) {
-    directory.save(next);
     running.stopTasks();
     phase = Phase.of(next);
     running.group().close();
@@ -377,6 +393,10 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
   @Override
   public synchronized void setAside() {
     if (phase instanceof Phase.Removed(var identity)) {
+      if (!directory.identity().removed()) {
+        // The member was superseded. Half of its data must not pass for a member after a crash.
+        directory.save(identity);
+      }
       var aside = directory.setAside(identity);
       phase = Phase.of(directory.identity());
       LOG.infof("set the removed member's data aside in %s", aside);
@@ -389,7 +409,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
    * start completes the recovery.
    */
   @Override
-  public synchronized void recover(long newClusterId) {
+  public synchronized void recover(long newClusterId, long bump) {
     if (!(phase instanceof Phase.Running running)) {
       return;
     }
@@ -397,15 +417,24 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
     LOG.warnf(
         "recovering: cluster %016x goes on as %016x with this member, %016x, alone",
         clusterId(), newClusterId, memberId());
-    stopMember(running, running.identity().recoveringTo(newClusterId));
+    var next = running.identity().recoveringTo(newClusterId, bump);
+    directory.save(next);
+    stopMember(running, next);
     completeRecovery();
     run(open(identity()));
   }
 
   private void completeRecovery() {
-    ClusterRecovery.complete(directory, config.storage(), identity());
-    become(identity().recovered());
-    LOG.warnf("recovered as cluster %016x", clusterId());
+    var identity = identity();
+    ClusterRecovery.complete(directory, config.storage(), identity);
+    become(identity.recovered());
+    LOG.warnf(
+        "recovered as cluster %016x%s",
+        clusterId(),
+        identity.bump() > 0
+            ? ""
+            : ", without bump-revision: clients that saw later revisions can miss events, so"
+                + " restart them");
   }
 
   @Override

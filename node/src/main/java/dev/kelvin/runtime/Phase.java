@@ -13,7 +13,7 @@ import java.util.Optional;
  * transitions.
  */
 sealed interface Phase {
-  /** The identity in the data directory. */
+  /** The identity in the data directory, except for a removal that is not saved. */
   Identity identity();
 
   /** The phase of a node that runs no member. Its identity determines the phase. */
@@ -95,7 +95,9 @@ sealed interface Phase {
     }
   }
 
-  /** The cluster removed this member. Its data is still on the disk. */
+  /**
+   * The cluster removed this member, or was recovered without it. Its data is still on the disk.
+   */
   record Removed(Identity identity) implements Phase {}
 
   /**

@@ -13,8 +13,6 @@ import org.rocksdb.RocksDBException;
  *     that clients that watched the old cluster are told to start again
  */
 public record Restoration(Path file, long bump, boolean markCompacted) {
-  public static final long MAX_BUMP = 1L << 48;
-
   /**
    * Position of the entry that stands for the creation of the cluster. Its effects are in the
    * store, and the log begins after it.
@@ -27,9 +25,7 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
    * @throws IllegalArgumentException if only one of them is set, or if {@code bump} is out of range
    */
   public Restoration {
-    if (bump < 0 || bump > MAX_BUMP) {
-      throw new IllegalArgumentException("bump-revision must be from 0 to " + MAX_BUMP);
-    }
+    RevisionBump.check(bump);
     if (bump > 0 != markCompacted) {
       throw new IllegalArgumentException(
           "bump-revision and mark-compacted go together: watches of the old cluster must not go on"
@@ -115,11 +111,11 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
   }
 
   private Meta founded(Meta meta, MemberChange.Found first) {
-    long revision = meta.revision() + bump;
+    var bumped = RevisionBump.bumped(meta, bump);
     return new Meta(
         FOUNDED,
-        revision,
-        markCompacted ? revision : meta.compact(),
+        bumped.revision(),
+        bumped.compact(),
         Members.apply(ClusterState.EMPTY, first).cluster(),
         true,
         meta.users());

@@ -64,7 +64,7 @@ class ClusterRecoveryTest {
     var first = founder(directory);
     directory.clear(first.incarnation());
     Storage.found(directory, storage, OLD, first);
-    return Identity.founder(first.incarnation(), OLD, MEMBER).recoveringTo(NEW);
+    return Identity.founder(first.incarnation(), OLD, MEMBER).recoveringTo(NEW, 0);
   }
 
   /**

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -287,14 +288,25 @@ class ReconfigurationIT {
           "kelvin: the last voter cannot leave; let another node join first",
           () -> survivor.care().leave(LeaveRequest.getDefaultInstance()));
 
-      // A lost member comes back from the dead: it is not let in as it is.
-      var lost = cluster.nodes.get(1).start();
-      lost.await(
-          "told which cluster this is",
-          LIMIT,
-          () -> lost.output().contains("which it was recovered from: empty that data directory"));
-      lost.kill();
-      for (var node : cluster.nodes.subList(1, 3)) {
+      // The lost members come back. They are a quorum of the old cluster.
+      var lost = cluster.nodes.subList(1, 3);
+      lost.forEach(NodeProcess::start);
+      for (var node : lost) {
+        node.await("stops its member", LIMIT, () -> node.inState(State.REMOVED));
+        assertTrue(node.output().contains("was recovered without this member"), node.output());
+      }
+      // The recovery may have been a mistake.
+      for (var node : cluster.nodes) {
+        node.kill();
+      }
+      lost.forEach(NodeProcess::start);
+      assertEquals("1", Kv.read(lost.getFirst().awaitReady(), "a"));
+      survivor.start().awaitReady();
+      for (var node : lost) {
+        node.await("stops its member again", LIMIT, () -> node.inState(State.REMOVED));
+        node.kill();
+      }
+      for (var node : lost) {
         node.wipe();
         node.start("--join", survivor.peerAddress()).awaitReady();
       }
@@ -304,6 +316,53 @@ class ReconfigurationIT {
       survivor.start().awaitReady();
       assertEquals("1", Kv.read(survivor, "a"));
     }
+  }
+
+  @Test
+  void aLearnerIsRecoveredIfItHasTheMostAndItsClientsAreToldToStartAgain() throws Exception {
+    try (var cluster = LocalCluster.start(dir)) {
+      var lagging = cluster.nodes.getLast();
+      var first = cluster.nodes.getFirst();
+      var learner = cluster.add("n4");
+      var add = MemberAddRequest.newBuilder().addPeerURLs("http://" + learner.peerAddress());
+      long id = first.members().memberAdd(add.setIsLearner(true).build()).getMember().getID();
+      learner.start("--join", first.peerAddress());
+      learner.await("catches up", LIMIT, () -> learner.inState(State.LEARNER));
+      lagging.await("knows the learner", LIMIT, () -> list(lagging).size() == 4);
+      lagging.stop();
+      Kv.put(first, "a", "1");
+      learner.await("has the key", LIMIT, () -> learner.care().status(STATUS).getRevision() == 2);
+      first.kill();
+      cluster.nodes.get(1).kill();
+      lagging.start().await("answers", LIMIT, () -> lagging.inState(State.VOTER));
+
+      var worse = recover(lagging, lagging.care().status(STATUS).getMemberId());
+      assertEquals(1, worse.exit());
+      assertTrue(worse.err().contains("%016x (n4) has more data".formatted(id)), worse.err());
+      assertEquals(2, recover(learner, id, "--bump-revision=many").exit());
+      var recovered = recover(learner, id, "--bump-revision=1000");
+      assertEquals(0, recovered.exit(), recovered.err());
+      learner.awaitReady();
+      assertEquals("1", Kv.read(learner, "a"));
+      assertEquals(1002, learner.care().status(STATUS).getRevision());
+      refused(
+          "etcdserver: mvcc: required revision has been compacted",
+          () -> learner.kv().range(Kv.range("a").toBuilder().setRevision(3).build()));
+
+      lagging.await("stops its member", LIMIT, () -> lagging.inState(State.REMOVED));
+      long old = lagging.care().status(STATUS).getMemberId();
+      lagging.care().setAside(SetAsideRequest.newBuilder().setMemberId(old).build());
+      lagging.care().join(JoinRequest.newBuilder().addMembers(learner.peerAddress()).build());
+      Kv.put(lagging.awaitReady(), "a", "2");
+      assertEquals(1003, learner.kv().range(Kv.range("a")).getKvs(0).getModRevision());
+    }
+  }
+
+  private static KelvinCommand.Result recover(NodeProcess node, long member, String... options) {
+    var command =
+        Stream.of("admin", "recover", "--node", node.peerAddress(), Long.toHexString(member));
+    return KelvinCommand.of(node)
+        .run(Stream.concat(command, Stream.of(options)).toArray(String[]::new));
   }
 
   @Test

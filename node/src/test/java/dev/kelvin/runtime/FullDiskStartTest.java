@@ -106,12 +106,13 @@ class FullDiskStartTest {
     try (var node = start(true)) {
       long cluster = node.clusterId();
       disk.fill(0);
-      var refusal = assertThrows(DiskFullException.class, () -> node.recover(CLUSTER)).getMessage();
+      var refusal =
+          assertThrows(DiskFullException.class, () -> node.recover(CLUSTER, 0)).getMessage();
       assertTrue(refusal.startsWith("no disk space for a recovery: " + dir + " has "), refusal);
       assertEquals(cluster, node.clusterId());
       assertTrue(node.member().isPresent());
       disk.free();
-      node.recover(CLUSTER);
+      node.recover(CLUSTER, 0);
       assertEquals(CLUSTER, node.clusterId());
     }
   }

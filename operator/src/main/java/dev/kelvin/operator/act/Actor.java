@@ -104,7 +104,7 @@ public final class Actor {
           admin.transfer(voter(seen, facts, id, 0), id, to);
       case Step.SetAside(int ordinal, long member) -> admin.setAside(node(seen, ordinal), member);
       case Step.Recover(var r) ->
-          admin.recover(node(seen, r.survivor()), r.member(), r.from(), r.to());
+          admin.recover(node(seen, r.survivor()), r.member(), r.from(), r.to(), bump(cluster));
       case Step.DeletePod(int ordinal, var uid, var version, _) -> {
         if (isBudgeted(facts, decision.budget(), ordinal)) {
           objects.evictPod(names, ordinal, uid, version);
@@ -156,6 +156,11 @@ public final class Actor {
         .setBumpRevision(from.bumpRevision() == null ? 0 : from.bumpRevision())
         .setMarkCompacted(Boolean.TRUE.equals(from.markCompacted()))
         .build();
+  }
+
+  private static long bump(KvCluster cluster) {
+    var recovery = Effective.of(cluster).spec().recovery();
+    return recovery == null || recovery.bumpRevision() == null ? 0 : recovery.bumpRevision();
   }
 
   private static AdminAddress node(Observation seen, int ordinal) throws AdminException {

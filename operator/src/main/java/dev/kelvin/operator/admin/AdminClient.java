@@ -16,6 +16,7 @@ import dev.kelvin.proto.care.StatusResponse;
 import dev.kelvin.proto.care.TransferRequest;
 import dev.kelvin.tls.ChannelSecurity;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoopGroup;
@@ -176,18 +177,30 @@ public final class AdminClient implements AutoCloseable {
     call(node, stub -> stub.setAside(SetAsideRequest.newBuilder().setMemberId(member).build()));
   }
 
-  /** Makes a survivor the only voter of a cluster with a new ID. */
-  public void recover(AdminAddress node, long member, long cluster, long newCluster)
+  /**
+   * Makes a survivor the only voter of a cluster with a new ID.
+   *
+   * @param bump number of revisions to skip
+   */
+  public void recover(AdminAddress node, long member, long cluster, long newCluster, long bump)
       throws AdminException {
     call(
         node,
-        stub ->
-            stub.recover(
-                RecoverRequest.newBuilder()
-                    .setMemberId(member)
-                    .setClusterId(cluster)
-                    .setNewClusterId(newCluster)
-                    .build()));
+        stub -> {
+          if (bump > 0
+              && bump > stub.status(StatusRequest.getDefaultInstance()).getMaxRecoveryBump()) {
+            throw Status.FAILED_PRECONDITION
+                .withDescription("this version cannot skip revisions; remove bumpRevision")
+                .asRuntimeException();
+          }
+          return stub.recover(
+              RecoverRequest.newBuilder()
+                  .setMemberId(member)
+                  .setClusterId(cluster)
+                  .setNewClusterId(newCluster)
+                  .setBumpRevision(bump)
+                  .build());
+        });
   }
 
   /**

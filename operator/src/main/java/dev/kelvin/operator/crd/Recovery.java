@@ -2,6 +2,8 @@ package dev.kelvin.operator.crd;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.fabric8.generator.annotation.Max;
+import io.fabric8.generator.annotation.Min;
 import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
@@ -19,4 +21,9 @@ public record Recovery(
         @Required
         @Size(min = 3, max = 253)
         @Pattern("^.+-[0-9]+$")
-        String survivor) {}
+        String survivor,
+    @JsonPropertyDescription(
+            "Number of revisions to skip. Skip more than the lost members can have used without the survivor. All revisions up to the new one count as compacted, so watches and informers are told to start again. Without this, they can miss events.")
+        @Min(0)
+        @Max(Bootstrap.FromSnapshot.MAX_BUMP)
+        Long bumpRevision) {}

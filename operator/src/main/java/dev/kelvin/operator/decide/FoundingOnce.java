@@ -115,7 +115,15 @@ final class FoundingOnce implements Concern {
           : bootstrap(view, founder.get(), founding);
     }
     for (var pod : view.facts().pods()) {
-      // A node that is starting, stopping or removed has data of the cluster too.
+      if (pod.node()
+          .filter(n -> n.state() == NodeStatus.State.REMOVED && n.cluster() == founding.clusterId())
+          .isPresent()) {
+        return View.wait(
+            "PodsStarting",
+            "%s has stopped its member; if a recovery caused this and its survivor is lost, delete this pod and keep its volume",
+            view.pod(pod.ordinal()));
+      }
+      // A node that is starting or stopping has data of the cluster too.
       if (pod.node().filter(n -> n.cluster() != founding.clusterId()).isEmpty()) {
         return View.wait(
             "PodsStarting",

@@ -178,7 +178,7 @@ class AdminClientTest {
     client.promote(address, 7, 12);
     client.transfer(address, 7, 13);
     client.setAside(address, 14);
-    client.recover(address, 15, 7, 8);
+    client.recover(address, 15, 7, 8, 0);
     assertEquals(
         List.of(
             BootstrapRequest.newBuilder().setClusterId(-7).setIncarnation(1000).build(),
@@ -206,6 +206,13 @@ class AdminClientTest {
     assertEquals(
         List.of(JoinRequest.newBuilder().addMembers("a:2380").setIncarnation(1000).build()),
         node.asked);
+  }
+
+  @Test
+  void aNodeThatWouldIgnoreTheBumpIsNotRecovered() {
+    var refused = assertThrows(AdminException.class, () -> client.recover(address, 15, 7, 8, 1));
+    assertTrue(refused.getMessage().contains("remove bumpRevision"), refused::toString);
+    assertEquals(List.of(StatusRequest.getDefaultInstance()), node.asked);
   }
 
   @Test

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class NodeAdminTest {
+class SurvivorChecksTest {
   private static final long CLUSTER = 0xc1;
   private static final long OTHER = 0xa2;
 
@@ -24,6 +24,6 @@ class NodeAdminTest {
             .setClusterId(CLUSTER)
             .setMemberId(OTHER)
             .build();
-    assertEquals(counts, NodeAdmin.votes(status, other, Identity.founder(1, CLUSTER, 0xa1)));
+    assertEquals(counts, SurvivorChecks.votes(status, other, Identity.founder(1, CLUSTER, 0xa1)));
   }
 }
