@@ -17,15 +17,22 @@ public final class FileErrors {
    * @param named the file that the message names already; another one comes before the reason
    */
   public static String reason(Path named, Exception e) {
+    return e instanceof FileSystemException failure
+            && failure.getFile() != null
+            && Path.of(failure.getFile()).toAbsolutePath().equals(named.toAbsolutePath())
+        ? words(failure)
+        : reason(e);
+  }
+
+  /** Returns the file, if it is known, and the reason. */
+  public static String reason(Throwable e) {
     if (!(e instanceof FileSystemException failure)) {
       return Objects.requireNonNullElseGet(e.getMessage(), e::toString);
     }
-    var file = failure.getFile();
-    boolean same = file == null || Path.of(file).toAbsolutePath().equals(named.toAbsolutePath());
-    return same ? reason(failure) : file + ": " + reason(failure);
+    return failure.getFile() == null ? words(failure) : failure.getFile() + ": " + words(failure);
   }
 
-  private static String reason(FileSystemException e) {
+  private static String words(FileSystemException e) {
     return switch (e) {
       case NoSuchFileException _ -> "No such file or directory";
       case AccessDeniedException _ -> "Permission denied";

@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -66,7 +67,7 @@ public final class DataDirectory implements AutoCloseable {
       return new DataDirectory(path, channel, lock);
     } catch (IOException e) {
       throw new StartException(
-          "cannot use data directory %s: %s; give this node a directory that it may write, with --data-dir"
+          "cannot use data directory %s: %s; let this node write there, or give it another directory with --data-dir"
               .formatted(path, FileErrors.reason(path, e)),
           e);
     }
@@ -186,6 +187,8 @@ public final class DataDirectory implements AutoCloseable {
             e);
       }
       return Optional.empty();
+    } catch (AccessDeniedException e) {
+      throw StartException.cannot("read", path.resolve(IDENTITY), e);
     } catch (IOException | IllegalArgumentException e) {
       throw new StartException(
           "cannot read %s: %s; without it nobody knows whose the data are: put the file back, or move the directory away and let this node join as a new member"

@@ -1,5 +1,6 @@
 package dev.kelvin.log;
 
+import dev.kelvin.error.FileErrors;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntrySource;
 import dev.kelvin.raft.HardState;
@@ -233,7 +234,7 @@ public final class DurableLog implements EntrySource, AutoCloseable {
       throw new LogFullException(e);
     } catch (IOException e) {
       failure = e;
-      throw new FatalLogException("making room in the log failed: " + e.getMessage(), e);
+      throw new FatalLogException("making room in the log failed: " + FileErrors.reason(e), e);
     }
   }
 
@@ -484,7 +485,7 @@ public final class DurableLog implements EntrySource, AutoCloseable {
       change.run();
     } catch (IOException | RuntimeException | Error e) {
       failure = e;
-      throw new FatalLogException("writing the log failed: " + e.getMessage(), e);
+      throw new FatalLogException("writing the log failed: " + FileErrors.reason(e), e);
     }
   }
 }

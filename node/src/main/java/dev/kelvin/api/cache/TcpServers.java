@@ -4,6 +4,7 @@ import dev.kelvin.api.MemoryBudget;
 import dev.kelvin.api.RequestHandler;
 import dev.kelvin.login.Caller;
 import dev.kelvin.runtime.Node;
+import dev.kelvin.transport.FileDescriptors;
 import dev.kelvin.transport.PortTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -155,6 +156,10 @@ public final class TcpServers implements AutoCloseable {
 
     @Override
     protected void initChannel(SocketChannel channel) {
+      if (!FileDescriptors.take(channel)) {
+        channel.close();
+        return;
+      }
       if (!meter.opened(bounds.connections)) {
         sayFull();
         channel.close();

@@ -1,5 +1,6 @@
 package dev.kelvin.api.etcd;
 
+import dev.kelvin.transport.FileDescriptors;
 import io.netty.channel.Channel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.util.List;
@@ -29,18 +30,20 @@ final class BoundedServerChannel extends NioServerSocketChannel {
     if (count <= 0) {
       return count;
     }
-    if (open.get() < most) {
+    var connection = (Channel) accepted.getLast();
+    boolean room = open.get() < most;
+    if (room && FileDescriptors.take(connection)) {
       full = false;
       open.incrementAndGet();
-      var connection = (Channel) accepted.getLast();
       connection.closeFuture().addListener(closed -> open.decrementAndGet());
       return count;
     }
-    if (!full) {
+    if (!room && !full) {
       full = true;
       LOG.warnf("Refusing client connections beyond %d", most);
     }
-    ((Channel) accepted.removeLast()).unsafe().closeForcibly();
+    accepted.removeLast();
+    connection.unsafe().closeForcibly();
     // There is no connection to pass on. Netty stops accepting, and goes on after the next select.
     return 0;
   }

@@ -1,5 +1,6 @@
 package dev.kelvin.api.etcd;
 
+import dev.kelvin.transport.FileDescriptors;
 import dev.kelvin.transport.PortTls;
 import io.grpc.Status;
 import io.netty.bootstrap.Bootstrap;
@@ -55,7 +56,7 @@ final class HttpRelay {
     var client = context.channel();
     client.config().setAutoRead(false);
     client.closeFuture().addListener(closed -> open.decrementAndGet());
-    if (open.incrementAndGet() > MAX_CONNECTIONS) {
+    if (open.incrementAndGet() > MAX_CONNECTIONS || !FileDescriptors.take(client)) {
       refuse(context, "too many connections of HTTP/1.1 on this port");
       return;
     }

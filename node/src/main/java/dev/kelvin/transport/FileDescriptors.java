@@ -1,0 +1,58 @@
+package dev.kelvin.transport;
+
+import io.netty.channel.Channel;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import org.jboss.logging.Logger;
+
+/**
+ * Shares the file descriptors of this process. Clients must not get all of them, because a node
+ * ends if its log or store cannot open a file.
+ */
+public final class FileDescriptors {
+  private static final Logger LOG = Logger.getLogger(FileDescriptors.class);
+  private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final int LIMIT = limit();
+
+  /** For files and for the other members. */
+  private static final int RESERVED = Math.min(1024, LIMIT / 4);
+
+  /** The HTTP port has a share of its own, because Quarkus counts its connections. */
+  public static final int HTTP_CONNECTIONS = Math.min(2048, LIMIT / 8);
+
+  private static final Semaphore FREE = new Semaphore(LIMIT - RESERVED - HTTP_CONNECTIONS);
+  private static final AtomicLong WARNED = new AtomicLong(System.nanoTime() - WARNING_NANOS);
+
+  private FileDescriptors() {}
+
+  private static int limit() {
+    try {
+      var limits = Files.readString(Path.of("/proc/self/limits"));
+      var limit = Pattern.compile("Max open files +([0-9]{1,9}) ").matcher(limits);
+      return limit.find() ? Integer.parseInt(limit.group(1)) : Integer.MAX_VALUE;
+    } catch (IOException e) {
+      // Only Linux has this file.
+      return Integer.MAX_VALUE;
+    }
+  }
+
+  /** Takes a descriptor until the connection of a client closes. Returns false if none is left. */
+  public static boolean take(Channel client) {
+    if (FREE.tryAcquire()) {
+      client.closeFuture().addListener(closed -> FREE.release());
+      return true;
+    }
+    long last = WARNED.get();
+    long now = System.nanoTime();
+    if (now - last >= WARNING_NANOS && WARNED.compareAndSet(last, now)) {
+      LOG.warnf(
+          "Refusing connections: this process may open only %d files; raise ulimit -n", LIMIT);
+    }
+    return false;
+  }
+}

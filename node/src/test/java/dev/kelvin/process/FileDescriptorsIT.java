@@ -1,0 +1,48 @@
+package dev.kelvin.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kelvin.checker.process.NodeProcess;
+import dev.kelvin.checker.process.Place;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node that may open few files. */
+class FileDescriptorsIT {
+  private static final int LIMIT = 512;
+
+  @TempDir Path dir;
+
+  @Test
+  void idleConnectionsLeaveEnoughForTheLog() throws Exception {
+    var place = Place.onLoopback().startedBy(List.of("prlimit", "--nofile=" + LIMIT));
+    var idle = new ArrayList<Socket>();
+    try (var node = new NodeProcess(dir, "n1", place)) {
+      node.start("--bootstrap", "--log-segment-size=1MiB").awaitReady();
+      Kv.put(node, "key", "connected");
+      try {
+        for (int i = 0; i < LIMIT; i++) {
+          idle.add(new Socket(place.host(), place.clientPort()));
+          idle.add(new Socket(place.host(), place.httpPort()));
+        }
+        for (int i = 0; i < 20; i++) {
+          Kv.put(node, "key", "x".repeat(200_000));
+        }
+      } finally {
+        for (var socket : idle) {
+          socket.close();
+        }
+      }
+      assertTrue(node.output().contains("raise ulimit -n"), node.output());
+      node.await(
+          "takes connections", Duration.ofSeconds(20), () -> node.httpStatus("/readyz") == 200);
+      assertEquals("OK\n", KelvinCommand.of(node).ok("put", "key", "again"));
+    }
+  }
+}
