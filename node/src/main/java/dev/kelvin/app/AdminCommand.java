@@ -207,20 +207,28 @@ final class AdminCommand {
     }
   }
 
-  private static StatusResponse recover(CareBlockingStub node, long member, long bump) {
+  private StatusResponse recover(CareBlockingStub node, long member, long bump) {
     var found = node.status(StatusRequest.getDefaultInstance());
     if (bump > found.getMaxRecoveryBump()) {
       throw new UsageException(
           "the node's version has no " + BUMP.name() + "; upgrade it, or leave the option out");
     }
-    return node.recover(
-        RecoverRequest.newBuilder()
-            .setMemberId(member)
-            .setClusterId(found.getClusterId())
-            .setNewClusterId(Ids.random())
-            .setBumpRevision(bump)
-            .setBestOnly(true)
-            .build());
+    try {
+      return node.recover(
+          RecoverRequest.newBuilder()
+              .setMemberId(member)
+              .setClusterId(found.getClusterId())
+              .setNewClusterId(Ids.random())
+              .setBumpRevision(bump)
+              .setBestOnly(true)
+              .build());
+    } catch (StatusRuntimeException e) {
+      var code = e.getStatus().getCode();
+      if (code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED) {
+        console.say("the recovery may have begun; check this node before you recover another one");
+      }
+      throw e;
+    }
   }
 
   private static long bump(String text) {

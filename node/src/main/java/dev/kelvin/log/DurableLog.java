@@ -144,6 +144,7 @@ public final class DurableLog implements EntrySource, AutoCloseable {
     active.file.force();
     // The names may not be durable yet: the last process may have died before its sync.
     disk.sync();
+    files.markNewest(active.header.number(), active.fileSize);
     synced = position;
     HardState hs = recovery.hardState;
     hardState = new HardState(hs.term(), hs.vote(), Math.min(hs.commit(), index.last()));

@@ -25,8 +25,8 @@ public final class ReadOnlyDisk implements Disk {
   }
 
   @Override
-  public Disk.File create(String name) {
-    throw new UnsupportedOperationException("only for reading: " + directory);
+  public Disk.File create(String name) throws IOException {
+    throw new IOException("only for reading: " + directory);
   }
 
   @Override

@@ -116,7 +116,8 @@ final class SegmentFiles {
     return new Segment(header, file, size);
   }
 
-  private void markNewest(long number, long size) {
+  /** Records the newest segment, whose name must be durable. */
+  void markNewest(long number, long size) {
     String name = String.format(Locale.ROOT, "%016x-%d.newest", number, size);
     try {
       var old = disk.list().stream().filter(NEWEST.asMatchPredicate()).findFirst();

@@ -240,6 +240,8 @@ class DurableLogTest {
     assertTrue(message.contains(newest + " is missing"), message);
     disk.delete(disk.list().stream().filter(n -> n.endsWith(".newest")).findAny().orElseThrow());
     assertTrue(open(disk).lastIndex() < 60);
+    disk.delete(Segment.name(SegmentFiles.numbers(disk).length));
+    assertThrows(CorruptLogException.class, () -> open(disk));
   }
 
   @Test
