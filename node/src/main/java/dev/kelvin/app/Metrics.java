@@ -121,7 +121,7 @@ public class Metrics {
     page.gauge(
         "kelvin_disk_hangs",
         "Whether a write of the log takes much too long.",
-        node.member().filter(member -> member.replica().writesHang()).isPresent() ? 1 : 0);
+        node.member().filter(member -> member.replica().diskTrouble().hangs()).isPresent() ? 1 : 0);
     page.family(GAUGE, "kelvin_node_state", "1 for the state that the node is in.");
     for (var state : NodeState.values()) {
       page.value(node.state() == state ? 1 : 0, "state", state.name());

@@ -222,18 +222,13 @@ public final class RaftReplica implements Replica, Transport.Receiver {
   }
 
   @Override
-  public boolean waitsForSpace() {
+  public DiskTrouble diskTrouble() {
+    return new DiskTrouble(
+        waitsForSpace(), raftLoop.writesHang(), raftLoop.overtaken() || lagsForLackOfSpace());
+  }
+
+  private boolean waitsForSpace() {
     return space.entriesWait() || status().applied() < refusedSnapshotIndex;
-  }
-
-  @Override
-  public boolean writesHang() {
-    return raftLoop.writesHang();
-  }
-
-  @Override
-  public boolean leftBehind() {
-    return raftLoop.overtaken() || lagsForLackOfSpace();
   }
 
   /**

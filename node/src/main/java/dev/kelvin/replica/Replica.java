@@ -104,12 +104,14 @@ public interface Replica {
   /** Ticks of 10 ms since a leader was last known here; -1 if none ever was. */
   long leaderSilenceTicks();
 
-  /** Whether the disk has no space for the next entries, or for a snapshot from the leader. */
-  boolean waitsForSpace();
+  /**
+   * @param full whether the disk has no space for the next entries, or for the leader's snapshot
+   * @param hangs whether a write of the log takes much too long
+   * @param leftBehind whether the others go on without this member for one of these reasons
+   */
+  record DiskTrouble(boolean full, boolean hangs, boolean leftBehind) {
+    public static final DiskTrouble NONE = new DiskTrouble(false, false, false);
+  }
 
-  /** Whether a write of the log takes much too long. */
-  boolean writesHang();
-
-  /** Whether the others go on without this member, because its disk is full or hangs. */
-  boolean leftBehind();
+  DiskTrouble diskTrouble();
 }

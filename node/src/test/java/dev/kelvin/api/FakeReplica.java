@@ -142,18 +142,8 @@ public final class FakeReplica implements Replica {
   }
 
   @Override
-  public boolean waitsForSpace() {
-    return false;
-  }
-
-  @Override
-  public boolean writesHang() {
-    return false;
-  }
-
-  @Override
-  public boolean leftBehind() {
-    return false;
+  public DiskTrouble diskTrouble() {
+    return DiskTrouble.NONE;
   }
 
   @Override

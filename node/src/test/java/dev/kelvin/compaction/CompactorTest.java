@@ -73,18 +73,8 @@ class CompactorTest {
         }
 
         @Override
-        public boolean waitsForSpace() {
-          return false;
-        }
-
-        @Override
-        public boolean writesHang() {
-          return false;
-        }
-
-        @Override
-        public boolean leftBehind() {
-          return false;
+        public DiskTrouble diskTrouble() {
+          return DiskTrouble.NONE;
         }
 
         @Override

@@ -74,18 +74,8 @@ abstract class LessorFixture {
         }
 
         @Override
-        public boolean waitsForSpace() {
-          return false;
-        }
-
-        @Override
-        public boolean writesHang() {
-          return false;
-        }
-
-        @Override
-        public boolean leftBehind() {
-          return false;
+        public DiskTrouble diskTrouble() {
+          return DiskTrouble.NONE;
         }
 
         @Override

@@ -63,18 +63,8 @@ class ReconfigurationTest {
         }
 
         @Override
-        public boolean waitsForSpace() {
-          return false;
-        }
-
-        @Override
-        public boolean writesHang() {
-          return false;
-        }
-
-        @Override
-        public boolean leftBehind() {
-          return false;
+        public DiskTrouble diskTrouble() {
+          return DiskTrouble.NONE;
         }
 
         @Override

@@ -154,6 +154,11 @@ class DiskTroubleIT {
     }
     assertEquals(0, leader.kv().range(Kv.range("refused")).getCount());
     assertEquals(List.of(DISK_FULL), full.status().getErrorsList());
+    try (var watcher = new WatchClient(full.clientAddress(), true, true)) {
+      watcher.watch("", 0);
+      full.await("ends the watch", Duration.ofSeconds(20), () -> watcher.end != null);
+      assertEquals("etcdserver: no leader", watcher.end.getDescription());
+    }
     var endpoints =
         Stream.of(full, leader).map(node -> Endpoint.parse(node.clientAddress())).toList();
     try (var client = new Client(endpoints, Client.PATIENCE)) {

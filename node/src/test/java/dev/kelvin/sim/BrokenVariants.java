@@ -128,18 +128,8 @@ final class BrokenVariants {
     }
 
     @Override
-    public boolean waitsForSpace() {
-      return replica.waitsForSpace();
-    }
-
-    @Override
-    public boolean writesHang() {
-      return replica.writesHang();
-    }
-
-    @Override
-    public boolean leftBehind() {
-      return replica.leftBehind();
+    public DiskTrouble diskTrouble() {
+      return replica.diskTrouble();
     }
 
     @Override

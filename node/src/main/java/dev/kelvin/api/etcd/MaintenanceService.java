@@ -164,10 +164,11 @@ final class MaintenanceService {
     if (raft.leader() == 0) {
       response.addErrors(ApiError.NO_LEADER.text());
     }
-    if (member.replica().waitsForSpace()) {
+    var disk = member.replica().diskTrouble();
+    if (disk.full()) {
       response.addErrors(ApiError.DISK_FULL.text());
     }
-    if (member.replica().writesHang()) {
+    if (disk.hangs()) {
       response.addErrors(ApiError.DISK_HANGS.text());
     }
     reader.alarms().forEach(alarm -> response.addErrors(alarm.toString()));

@@ -90,7 +90,9 @@ final class OpenStreams {
   private void look() {
     streams.keySet().forEach(Stream::checkRights);
     var replica = node.member().map(LocalMember::replica);
-    if (replica.filter(r -> r.status().leader() != 0 && !r.leftBehind()).isPresent()) {
+    if (replica
+        .filter(r -> r.status().leader() != 0 && !r.diskTrouble().leftBehind())
+        .isPresent()) {
       leaderless = 0;
     } else if (++leaderless >= PATIENCE) {
       streams.forEach(

@@ -81,7 +81,7 @@ final class SnapshotService implements AutoCloseable {
     if (error == null) {
       error = node.cluster().member(node.memberId()).isEmpty() ? JOINING : denial.get();
     }
-    if (error == null && node.member().filter(m -> m.replica().writesHang()).isPresent()) {
+    if (error == null && node.member().filter(m -> m.replica().diskTrouble().hangs()).isPresent()) {
       error = ApiError.DISK_HANGS;
     }
     if (error == null && !places.tryAcquire()) {
