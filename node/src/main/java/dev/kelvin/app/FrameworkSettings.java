@@ -1,7 +1,6 @@
 package dev.kelvin.app;
 
 import dev.kelvin.admin.LogLevel;
-import dev.kelvin.transport.FileDescriptors;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.eclipse.microprofile.config.ConfigProvider;
@@ -29,8 +28,6 @@ final class FrameworkSettings {
     settings.put("quarkus.grpc.server.port", Integer.toString(addresses.client().port()));
     settings.put("quarkus.http.host", addresses.http().host());
     settings.put("quarkus.http.port", Integer.toString(addresses.http().port()));
-    settings.put(
-        "quarkus.http.limits.max-connections", Integer.toString(FileDescriptors.HTTP_CONNECTIONS));
     if (options.logFormat() != LogFormat.TEXT) {
       settings.put("quarkus.log.console.filter", JsonLogSwitch.NAME);
     }

@@ -22,7 +22,7 @@ public final class FileDescriptors {
   /** For files and for the other members. */
   private static final int RESERVED = Math.min(1024, LIMIT / 4);
 
-  /** The HTTP port has a share of its own, because Quarkus counts its connections. */
+  /** The HTTP port has a share of its own, so that probes reach it when the others are full. */
   public static final int HTTP_CONNECTIONS = Math.min(2048, LIMIT / 8);
 
   private static final Semaphore FREE = new Semaphore(LIMIT - RESERVED - HTTP_CONNECTIONS);

@@ -1,7 +1,6 @@
 package dev.kelvin.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.checker.process.Place;
@@ -31,6 +30,8 @@ class FileDescriptorsIT {
           idle.add(new Socket(place.host(), place.clientPort()));
           idle.add(new Socket(place.host(), place.httpPort()));
         }
+        node.awaitOutput("raise ulimit -n");
+        node.awaitOutput("beyond %d on port %d".formatted(LIMIT / 8, place.httpPort()));
         for (int i = 0; i < 20; i++) {
           Kv.put(node, "key", "x".repeat(200_000));
         }
@@ -39,7 +40,6 @@ class FileDescriptorsIT {
           socket.close();
         }
       }
-      assertTrue(node.output().contains("raise ulimit -n"), node.output());
       node.await(
           "takes connections", Duration.ofSeconds(20), () -> node.httpStatus("/readyz") == 200);
       assertEquals("OK\n", KelvinCommand.of(node).ok("put", "key", "again"));

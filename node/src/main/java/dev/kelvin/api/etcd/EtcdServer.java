@@ -16,6 +16,8 @@ import dev.kelvin.proto.v1.KeyValueGrpc;
 import dev.kelvin.proto.v3electionpb.ElectionGrpc;
 import dev.kelvin.proto.v3lockpb.LockGrpc;
 import dev.kelvin.runtime.Node;
+import dev.kelvin.transport.BoundedServerChannel;
+import dev.kelvin.transport.FileDescriptors;
 import dev.kelvin.transport.PortTls;
 import io.grpc.Channel;
 import io.grpc.Server;
@@ -119,7 +121,7 @@ public final class EtcdServer implements AutoCloseable {
     var eventLoops = new EventLoops(loops);
     var builder =
         limited(NettyServerBuilder.forAddress(address))
-            .channelFactory(() -> new BoundedServerChannel(MAX_CONNECTIONS))
+            .channelFactory(() -> new BoundedServerChannel(MAX_CONNECTIONS, FileDescriptors::take))
             // etcd's values: clients may ping every 5 s, and only during a call. The server pings
             // after 2 h.
             .permitKeepAliveTime(5, TimeUnit.SECONDS)

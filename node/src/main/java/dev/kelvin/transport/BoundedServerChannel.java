@@ -1,17 +1,18 @@
-package dev.kelvin.api.etcd;
+package dev.kelvin.transport;
 
-import dev.kelvin.transport.FileDescriptors;
 import io.netty.channel.Channel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jboss.logging.Logger;
 
 /** Accepts connections up to a maximum number, and closes further ones at once. */
-final class BoundedServerChannel extends NioServerSocketChannel {
+public final class BoundedServerChannel extends NioServerSocketChannel {
   private static final Logger LOG = Logger.getLogger(BoundedServerChannel.class);
 
   private final int most;
+  private final Predicate<Channel> admission;
   private final AtomicInteger open = new AtomicInteger();
 
   /**
@@ -20,8 +21,12 @@ final class BoundedServerChannel extends NioServerSocketChannel {
    */
   private boolean full;
 
-  BoundedServerChannel(int most) {
+  /**
+   * @param admission can refuse a connection below the maximum
+   */
+  public BoundedServerChannel(int most, Predicate<Channel> admission) {
     this.most = most;
+    this.admission = admission;
   }
 
   @Override
@@ -32,7 +37,7 @@ final class BoundedServerChannel extends NioServerSocketChannel {
     }
     var connection = (Channel) accepted.getLast();
     boolean room = open.get() < most;
-    if (room && FileDescriptors.take(connection)) {
+    if (room && admission.test(connection)) {
       full = false;
       open.incrementAndGet();
       connection.closeFuture().addListener(closed -> open.decrementAndGet());
@@ -40,7 +45,7 @@ final class BoundedServerChannel extends NioServerSocketChannel {
     }
     if (!room && !full) {
       full = true;
-      LOG.warnf("Refusing client connections beyond %d", most);
+      LOG.warnf("Refusing client connections beyond %d on port %d", most, localAddress().getPort());
     }
     accepted.removeLast();
     connection.unsafe().closeForcibly();

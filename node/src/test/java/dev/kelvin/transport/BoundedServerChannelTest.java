@@ -1,4 +1,4 @@
-package dev.kelvin.api.etcd;
+package dev.kelvin.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -41,7 +41,7 @@ class BoundedServerChannelTest {
       var server =
           new ServerBootstrap()
               .group(group)
-              .channelFactory(() -> new BoundedServerChannel(2))
+              .channelFactory(() -> new BoundedServerChannel(2, _ -> true))
               .childHandler(new Greeter())
               .bind("127.0.0.1", 0)
               .sync()
