@@ -13,20 +13,22 @@ public final class BoundedServerChannel extends NioServerSocketChannel {
 
   private final int most;
   private final Predicate<Channel> admission;
+  private final Runnable refused;
   private final AtomicInteger open = new AtomicInteger();
-
-  /**
-   * Whether the last connection was refused. With it, the log gets one line each time the limit is
-   * reached.
-   */
-  private boolean full;
+  private final RepeatedWarning full = new RepeatedWarning();
 
   /**
    * @param admission can refuse a connection below the maximum
+   * @param refused runs for each connection that is closed at once
    */
-  public BoundedServerChannel(int most, Predicate<Channel> admission) {
+  public BoundedServerChannel(int most, Predicate<Channel> admission, Runnable refused) {
     this.most = most;
     this.admission = admission;
+    this.refused = refused;
+  }
+
+  public BoundedServerChannel(int most, Predicate<Channel> admission) {
+    this(most, admission, () -> {});
   }
 
   @Override
@@ -38,15 +40,14 @@ public final class BoundedServerChannel extends NioServerSocketChannel {
     var connection = (Channel) accepted.getLast();
     boolean room = open.get() < most;
     if (room && admission.test(connection)) {
-      full = false;
       open.incrementAndGet();
       connection.closeFuture().addListener(closed -> open.decrementAndGet());
       return count;
     }
-    if (!room && !full) {
-      full = true;
+    if (!room && full.due()) {
       LOG.warnf("Refusing client connections beyond %d on port %d", most, localAddress().getPort());
     }
+    refused.run();
     accepted.removeLast();
     connection.unsafe().closeForcibly();
     // There is no connection to pass on. Netty stops accepting, and goes on after the next select.

@@ -5,8 +5,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.jboss.logging.Logger;
 
@@ -16,7 +14,6 @@ import org.jboss.logging.Logger;
  */
 public final class FileDescriptors {
   private static final Logger LOG = Logger.getLogger(FileDescriptors.class);
-  private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int LIMIT = limit();
 
   /** For files and for the other members. */
@@ -26,7 +23,7 @@ public final class FileDescriptors {
   public static final int HTTP_CONNECTIONS = Math.min(2048, LIMIT / 8);
 
   private static final Semaphore FREE = new Semaphore(LIMIT - RESERVED - HTTP_CONNECTIONS);
-  private static final AtomicLong WARNED = new AtomicLong(System.nanoTime() - WARNING_NANOS);
+  private static final RepeatedWarning NONE_LEFT = new RepeatedWarning();
 
   private FileDescriptors() {}
 
@@ -47,9 +44,7 @@ public final class FileDescriptors {
       client.closeFuture().addListener(closed -> FREE.release());
       return true;
     }
-    long last = WARNED.get();
-    long now = System.nanoTime();
-    if (now - last >= WARNING_NANOS && WARNED.compareAndSet(last, now)) {
+    if (NONE_LEFT.due()) {
       LOG.warnf(
           "Refusing connections: this process may open only %d files; raise ulimit -n", LIMIT);
     }

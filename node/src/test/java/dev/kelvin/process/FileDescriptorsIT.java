@@ -1,7 +1,9 @@
 package dev.kelvin.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kelvin.checker.process.FreePorts;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.checker.process.Place;
 import java.net.Socket;
@@ -9,12 +11,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that may open few files. */
 class FileDescriptorsIT {
   private static final int LIMIT = 512;
+  private static final Pattern CACHE_REFUSALS =
+      Pattern.compile("kelvin_tcp_connections_total.door=\"cache\",outcome=\"refused\". [1-9]");
 
   @TempDir Path dir;
 
@@ -23,12 +28,15 @@ class FileDescriptorsIT {
     var place = Place.onLoopback().startedBy(List.of("prlimit", "--nofile=" + LIMIT));
     var idle = new ArrayList<Socket>();
     try (var node = new NodeProcess(dir, "n1", place)) {
-      node.start("--bootstrap", "--log-segment-size=1MiB").awaitReady();
+      int cachePort = FreePorts.take();
+      var cache = "--listen-cache=%s:%d".formatted(place.host(), cachePort);
+      node.start("--bootstrap", "--log-segment-size=1MiB", cache).awaitReady();
       Kv.put(node, "key", "connected");
       try {
         for (int i = 0; i < LIMIT; i++) {
           idle.add(new Socket(place.host(), place.clientPort()));
           idle.add(new Socket(place.host(), place.httpPort()));
+          idle.add(new Socket(place.host(), cachePort));
         }
         node.awaitOutput("raise ulimit -n");
         node.awaitOutput("beyond %d on port %d".formatted(LIMIT / 8, place.httpPort()));
@@ -43,6 +51,8 @@ class FileDescriptorsIT {
       node.await(
           "takes connections", Duration.ofSeconds(20), () -> node.httpStatus("/readyz") == 200);
       assertEquals("OK\n", KelvinCommand.of(node).ok("put", "key", "again"));
+      var metrics = node.get("/metrics").body();
+      assertTrue(CACHE_REFUSALS.matcher(metrics).find(), metrics);
     }
   }
 }

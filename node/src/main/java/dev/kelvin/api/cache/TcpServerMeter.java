@@ -53,15 +53,13 @@ public final class TcpServerMeter {
     return results[result.ordinal()].sum();
   }
 
-  /** Counts a new connection. Returns false if {@code most} connections are open already. */
-  boolean opened(int most) {
-    if (connections.incrementAndGet() > most) {
-      connections.decrementAndGet();
-      refused.increment();
-      return false;
-    }
+  void opened() {
+    connections.incrementAndGet();
     accepted.increment();
-    return true;
+  }
+
+  void refuse() {
+    refused.increment();
   }
 
   void closed() {

@@ -4,6 +4,7 @@ import dev.kelvin.api.MemoryBudget;
 import dev.kelvin.api.RequestHandler;
 import dev.kelvin.login.Caller;
 import dev.kelvin.runtime.Node;
+import dev.kelvin.transport.BoundedServerChannel;
 import dev.kelvin.transport.FileDescriptors;
 import dev.kelvin.transport.PortTls;
 import io.netty.bootstrap.ServerBootstrap;
@@ -16,7 +17,6 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
@@ -25,12 +25,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.jboss.logging.Logger;
 
 /** Opens the ports of the plain TCP protocols and limits the number of their connections. */
 public final class TcpServers implements AutoCloseable {
-  private static final Logger LOG = Logger.getLogger(TcpServers.class);
-
   /**
    * The limits for clients.
    *
@@ -45,7 +42,6 @@ public final class TcpServers implements AutoCloseable {
   private static final int SHARE_OF_MEMORY = 8;
 
   private static final long DRAIN_MILLIS = 2_000;
-  private static final long FULL_LOG_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /**
    * Bytes per read from a connection. Together with {@link #READS}, this limits how much data
@@ -120,8 +116,11 @@ public final class TcpServers implements AutoCloseable {
     var bound =
         new ServerBootstrap()
             .group(loops)
-            .channel(NioServerSocketChannel.class)
-            .childHandler(new Entrance(name, meter, protocol))
+            .channelFactory(
+                () ->
+                    new BoundedServerChannel(
+                        bounds.connections, FileDescriptors::take, meter::refuse))
+            .childHandler(new Entrance(meter, protocol))
             .option(ChannelOption.SO_BACKLOG, bounds.connections)
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
@@ -141,42 +140,23 @@ public final class TcpServers implements AutoCloseable {
     return (InetSocketAddress) bound.channel().localAddress();
   }
 
-  /** Accepts connections up to the limit, and closes further ones at once. */
+  /** Sets up a connection that was accepted. */
   private final class Entrance extends ChannelInitializer<SocketChannel> {
-    private final String name;
     private final TcpServerMeter meter;
     private final Function<Connection, RequestDecoder> protocol;
-    private long saidFull = System.nanoTime() - FULL_LOG_NANOS;
 
-    Entrance(String name, TcpServerMeter meter, Function<Connection, RequestDecoder> protocol) {
-      this.name = name;
+    Entrance(TcpServerMeter meter, Function<Connection, RequestDecoder> protocol) {
       this.meter = meter;
       this.protocol = protocol;
     }
 
     @Override
     protected void initChannel(SocketChannel channel) {
-      if (!FileDescriptors.take(channel)) {
-        channel.close();
-        return;
-      }
-      if (!meter.opened(bounds.connections)) {
-        sayFull();
-        channel.close();
-        return;
-      }
+      meter.opened();
       channel.closeFuture().addListener(closed -> meter.closed());
       connections.add(channel);
       tls.tcpEntry().ifPresent(entry -> channel.pipeline().addLast(entry));
       channel.pipeline().addLast(new Connection(protocol, meter, budget, bounds.patienceNanos));
-    }
-
-    private synchronized void sayFull() {
-      long now = System.nanoTime();
-      if (now - saidFull >= FULL_LOG_NANOS) {
-        saidFull = now;
-        LOG.warnf("Refusing connections of the %s protocol beyond %d", name, bounds.connections);
-      }
     }
   }
 
