@@ -151,12 +151,25 @@ class SafetySection54Test {
     Net net = Net.ledBy1(3);
     assertThrows(
         IllegalStateException.class,
-        () -> net.raft(1).step(new Message.AppendResponse(2, 1, 1, true, 9, 0, 0)));
-    assertThrows(
-        IllegalStateException.class, () -> net.raft(2).step(new Message.Heartbeat(1, 2, 1, 9, 0)));
-    assertThrows(
-        IllegalStateException.class,
         () -> net.raft(2).step(new Message.Heartbeat(3, 2, 1, 1, 0)),
         "two leaders in one term");
+  }
+
+  @Test
+  void aLeaderThatLacksEntriesNamesTheMemberThatHasThem() {
+    var leader = Net.ledBy1(3).raft(1);
+    var ahead = new Message.AppendResponse(2, 1, 1, true, 9, 0, 0);
+    var text = assertThrows(LostEntriesException.class, () -> leader.step(ahead)).getMessage();
+    assertTrue(text.contains("committed entry 9, but the log of this leader ends at 1"), text);
+    assertTrue(text.contains("Keep the data of member 0000000000000002"), text);
+  }
+
+  @Test
+  void aFollowerThatLacksEntriesSaysToReplaceIt() {
+    var follower = Net.ledBy1(3).raft(2);
+    var ahead = new Message.Heartbeat(1, 2, 1, 9, 0);
+    var text = assertThrows(LostEntriesException.class, () -> follower.step(ahead)).getMessage();
+    assertTrue(text.contains("acknowledged entry 9, but its log ends at 1"), text);
+    assertTrue(text.contains("remove the member and join again"), text);
   }
 }
