@@ -33,6 +33,7 @@ public final class StatusReport {
             .setLeaderSilenceMs(node.leaderSilenceMillis())
             .setVersion(config.version())
             .setJsonAddress(config.advertisedAddresses().jsonAddress())
+            .setPeerUrl(config.advertisedAddresses().peerUrl())
             .setFormat(MemberRegistration.FORMAT)
             .setCertificates(config.peerTls().digest())
             .setMaxRecoveryBump(RevisionBump.MAX)

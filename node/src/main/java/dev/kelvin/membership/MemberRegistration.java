@@ -36,6 +36,7 @@ public final class MemberRegistration implements AutoCloseable {
   public static final int FORMAT = CommandCodec.CURRENT;
 
   private static final long PERIOD_MILLIS = 100;
+  private static final long SEARCH_MILLIS = 2_000;
   private static final long CAUGHT_UP_PERIOD = TimeUnit.SECONDS.toNanos(1);
 
   /**
@@ -49,6 +50,7 @@ public final class MemberRegistration implements AutoCloseable {
   private final NodeConfig config;
   private final Replica replica;
   private final MemberChanges changes;
+  private final MemberSearch search;
   private final Runnable whenCaughtUp;
   private final AtomicBoolean busy = new AtomicBoolean();
   private final AtomicBoolean asking = new AtomicBoolean();
@@ -75,17 +77,20 @@ public final class MemberRegistration implements AutoCloseable {
       NodeConfig config,
       Replica replica,
       MemberChanges changes,
+      MemberSearch search,
       Runnable whenCaughtUp) {
     this.identity = identity;
     this.cluster = cluster;
     this.config = config;
     this.replica = replica;
     this.changes = changes;
+    this.search = search;
     this.whenCaughtUp = whenCaughtUp;
   }
 
   public void start() {
     PeriodicTask.start(timer, PERIOD_MILLIS, "The registration of this member", this::look);
+    PeriodicTask.start(timer, SEARCH_MILLIS, "The search for members", this::searchIfCutOff);
   }
 
   /** Takes the next step now, instead of at the end of the period. Any thread may call this. */
@@ -137,6 +142,13 @@ public final class MemberRegistration implements AutoCloseable {
         });
   }
 
+  private void searchIfCutOff() {
+    long ago = caughtUpAgoMillis();
+    if (!said || ago < 0 || ago > SEARCH_MILLIS) {
+      search.start(cluster.get());
+    }
+  }
+
   private void look() {
     askForPoint();
     var self = cluster.get().member(identity.get().memberId());
@@ -148,7 +160,7 @@ public final class MemberRegistration implements AutoCloseable {
     if (said && self.get().learner() && identity.get().promote()) {
       promote();
     } else if (!said && System.nanoTime() - refusedAt >= REFUSAL_PAUSE) {
-      announce();
+      announce(self.get());
     } else {
       busy.set(false);
     }
@@ -184,13 +196,14 @@ public final class MemberRegistration implements AutoCloseable {
         });
   }
 
-  private void announce() {
+  private void announce(Member self) {
+    var peerUrl = config.advertisedAddresses().peerUrl();
     var claim =
         new MemberChange.Claim(
             identity.get().memberId(),
             identity.get().incarnation(),
             config.name(),
-            List.of(config.advertisedAddresses().peerUrl()),
+            search.shouldGiveWay(self) ? List.of() : List.of(peerUrl),
             List.of(config.advertisedAddresses().clientUrl()),
             FORMAT);
     replica.propose(
@@ -202,7 +215,13 @@ public final class MemberRegistration implements AutoCloseable {
           public void done(Outcome outcome) {
             if (outcome instanceof Outcome.Failed(var error)) {
               if (!error.equals(lastRefusal)) {
-                LOG.warnf("the cluster refused %s: %s", claim, error.text());
+                LOG.warnf(
+                    "the cluster refuses to list this member at %s: %s%s",
+                    peerUrl,
+                    error.text(),
+                    error.equals(ApiError.PEER_URL_EXISTS)
+                        ? ". The member with that address must move or be removed first"
+                        : "");
               }
               lastRefusal = error;
               refusedAt = System.nanoTime();

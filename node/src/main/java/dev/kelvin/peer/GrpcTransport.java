@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -84,6 +85,9 @@ public final class GrpcTransport implements Transport, AutoCloseable {
 
   /** The addresses in this node's list of members. */
   private Map<Long, PeerAddress> listed = Map.of();
+
+  /** The addresses of members that were found elsewhere than {@link #listed} says. */
+  private final Map<Long, PeerAddress> moved = new HashMap<>();
 
   /** The addresses that members announced when they connected to this node. */
   private final Map<Long, PeerAddress> met = new HashMap<>();
@@ -182,7 +186,19 @@ public final class GrpcTransport implements Transport, AutoCloseable {
    * at first.
    */
   public synchronized void addresses(Map<Long, PeerAddress> addresses) {
+    moved.keySet().removeIf(member -> !Objects.equals(listed.get(member), addresses.get(member)));
     listed = Map.copyOf(addresses);
+    connect();
+  }
+
+  /**
+   * Uses these addresses in place of the listed ones. Each counts until the next call, or until the
+   * listed address of its member changes.
+   */
+  public synchronized void moved(Map<Long, PeerAddress> addresses) {
+    moved.clear();
+    moved.putAll(addresses);
+    moved.keySet().retainAll(targets.keySet());
     connect();
   }
 
@@ -232,6 +248,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     }
     var addresses = new HashMap<>(met);
     addresses.putAll(listed);
+    addresses.putAll(moved);
     var now = new HashMap<Long, Target>();
     var gone = new ArrayList<Target>();
     for (var old : targets.entrySet()) {

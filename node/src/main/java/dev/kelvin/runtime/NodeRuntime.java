@@ -19,6 +19,7 @@ import dev.kelvin.group.RaftGroup;
 import dev.kelvin.membership.Joiner;
 import dev.kelvin.membership.MemberChanges;
 import dev.kelvin.membership.MemberRegistration;
+import dev.kelvin.membership.MemberSearch;
 import dev.kelvin.membership.PeerAdmission;
 import dev.kelvin.membership.Reconfiguration;
 import dev.kelvin.peer.MessageDelivery;
@@ -305,6 +306,8 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
             config,
             opened.replica(),
             changes,
+            new MemberSearch(
+                identity.memberId(), config, others::status, opened.transport()::moved),
             () -> caughtUp.complete(null));
     var spaceHandover =
         new LowSpaceHandover(
