@@ -56,7 +56,7 @@ public final class Main {
     NodeFactory.Running running;
     try {
       running = NodeStarter.factory().start(options);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) {
       LogOutput.drain();
       System.err.println("kelvin: cannot start: " + e.getMessage());
       System.exit(1);

@@ -56,6 +56,9 @@ public final class Defragmentation implements AutoCloseable {
           } catch (RejectedExecutionException e) {
             // This node is stopping.
             running.set(false);
+          } catch (OutOfMemoryError noThread) {
+            running.set(false);
+            throw noThread;
           }
         });
   }

@@ -103,6 +103,10 @@ public final class EtcdServer implements AutoCloseable {
     this.tls = tls;
     loops = new NioEventLoopGroup(eventLoops, new DefaultThreadFactory("client", true));
     inner = new InnerServer(loops);
+    // Netty starts a thread at its first use. If that failed, the node would seem to be ready.
+    for (var group : List.of(acceptor, loops)) {
+      group.forEach(loop -> loop.execute(() -> {}));
+    }
   }
 
   /** Sets the threads and limits of a server. */
