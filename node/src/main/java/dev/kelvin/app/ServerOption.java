@@ -60,7 +60,8 @@ enum ServerOption {
       "join",
       "HOST:PORT,...",
       "",
-      "If the disk is empty, join the cluster of these members (peer addresses)."),
+      "If the disk is empty, join the cluster of these members (peer addresses). A member"
+          + " looks there for others that have moved."),
   INITIAL_CLUSTER(
       "initial-cluster",
       "NAME=URL,...",

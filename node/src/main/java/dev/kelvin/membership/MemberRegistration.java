@@ -24,7 +24,7 @@ import org.jboss.logging.Logger;
 /**
  * Keeps the cluster's record of this member up to date. It announces the member's name, addresses
  * and format if the cluster has other ones. After a join, it makes the member a voter as soon as it
- * has caught up.
+ * has caught up. While this fails, it lets {@link MemberSearch} look for members that have moved.
  *
  * <p>It also checks regularly whether this node has caught up. The node's own status cannot show
  * this, because the node may not know the leader's latest commits.
@@ -145,22 +145,25 @@ public final class MemberRegistration implements AutoCloseable {
   private void searchIfCutOff() {
     long ago = caughtUpAgoMillis();
     if (!said || ago < 0 || ago > SEARCH_MILLIS) {
-      search.start(cluster.get());
+      search.start();
     }
   }
 
   private void look() {
     askForPoint();
+    boolean current = caughtUp != 0;
     var self = cluster.get().member(identity.get().memberId());
     if (self.isEmpty() || replica.status().leader() == 0 || !busy.compareAndSet(false, true)) {
       return;
     }
-    // The member is announced once per process, so that later changes by an operator stay.
-    said = said || announced(self.get());
-    if (said && self.get().learner() && identity.get().promote()) {
+    // The member is announced once per process, so that later changes by an operator stay. A list
+    // that is not current may show an address to which this member has now returned.
+    boolean listed = said || announced(self.get());
+    said = listed && current;
+    if (listed && self.get().learner() && identity.get().promote()) {
       promote();
-    } else if (!said && System.nanoTime() - refusedAt >= REFUSAL_PAUSE) {
-      announce(self.get());
+    } else if (!listed && System.nanoTime() - refusedAt >= REFUSAL_PAUSE) {
+      announce();
     } else {
       busy.set(false);
     }
@@ -196,14 +199,14 @@ public final class MemberRegistration implements AutoCloseable {
         });
   }
 
-  private void announce(Member self) {
+  private void announce() {
     var peerUrl = config.advertisedAddresses().peerUrl();
     var claim =
         new MemberChange.Claim(
             identity.get().memberId(),
             identity.get().incarnation(),
             config.name(),
-            search.shouldGiveWay(self) ? List.of() : List.of(peerUrl),
+            search.shouldGiveWay() ? List.of() : List.of(peerUrl),
             List.of(config.advertisedAddresses().clientUrl()),
             FORMAT);
     replica.propose(

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
 /**
@@ -26,117 +27,125 @@ public final class MemberSearch {
   private static final Logger LOG = Logger.getLogger("kelvin.member");
 
   private final long self;
+  private final Supplier<ClusterState> cluster;
   private final NodeConfig config;
   private final BiConsumer<PeerAddress, Consumer<Optional<StatusResponse>>> question;
-  private final Consumer<Map<Long, PeerAddress>> whenDone;
+  private final BiConsumer<Long, PeerAddress> whenFound;
 
   private int openQuestions;
 
   /** The answers of the current round that came from other members of this cluster. */
   private final Map<PeerAddress, StatusResponse> answers = new HashMap<>();
 
-  private Map<Long, PeerAddress> moved = Map.of();
+  /** Where the members are that answered in the last complete round. */
+  private final Map<Long, PeerAddress> found = new HashMap<>();
+
   private boolean advised;
 
   /**
    * @param question asks the node at an address for its status; the answer is empty without one
-   * @param whenDone gets the members that have moved, with the addresses that they advertise now
+   * @param whenFound gets each member that has answered, and its address
    */
   public MemberSearch(
       long self,
+      Supplier<ClusterState> cluster,
       NodeConfig config,
       BiConsumer<PeerAddress, Consumer<Optional<StatusResponse>>> question,
-      Consumer<Map<Long, PeerAddress>> whenDone) {
+      BiConsumer<Long, PeerAddress> whenFound) {
     this.self = self;
+    this.cluster = cluster;
     this.config = config;
     this.question = question;
-    this.whenDone = whenDone;
+    this.whenFound = whenFound;
   }
 
   /** Starts a round, unless one is under way. Returns at once. */
-  void start(ClusterState cluster) {
-    for (var address : begin(cluster)) {
-      question.accept(address, answer -> heard(cluster, address, answer));
+  void start() {
+    for (var address : begin()) {
+      question.accept(address, answer -> heard(address, answer));
     }
   }
 
   /**
-   * Whether this member should give up its listed address, because another one has moved there.
-   * Members that have exchanged addresses would otherwise wait for each other. They never all give
-   * way, so some of them can be found after a restart.
+   * Whether this member must give up its listed address for a moment. Members that have exchanged
+   * their addresses would otherwise wait for each other. The one with the lowest ID gives way.
    */
-  synchronized boolean shouldGiveWay(Member own) {
-    var listed = PeerAddress.first(own.peerUrls()).orElse(null);
-    return moved.entrySet().stream()
-        .anyMatch(other -> other.getValue().equals(listed) && other.getKey() > self);
+  synchronized boolean shouldGiveWay() {
+    var holders = new HashMap<PeerAddress, Long>();
+    cluster.get().members().forEach(m -> listed(m).ifPresent(at -> holders.put(at, m.id())));
+    var holder = advertised().map(holders::remove).orElse(null);
+    if (holder == null || holder == self) {
+      return false;
+    }
+    while (holder != null && holder > self) {
+      holder = holders.remove(found.get(holder));
+    }
+    return holder != null && holder == self;
   }
 
-  private synchronized Set<PeerAddress> begin(ClusterState cluster) {
+  private synchronized Set<PeerAddress> begin() {
     if (openQuestions > 0) {
       return Set.of();
     }
     var addresses = new HashSet<>(config.join());
     addresses.addAll(config.initialMembers());
-    cluster.members().forEach(m -> PeerAddress.first(m.peerUrls()).ifPresent(addresses::add));
+    cluster.get().members().forEach(m -> listed(m).ifPresent(addresses::add));
     for (var answer : answers.values()) {
       for (var member : answer.getMembersList()) {
         PeerAddress.first(member.getPeerUrlsList()).ifPresent(addresses::add);
       }
     }
-    addresses.addAll(moved.values());
     answers.clear();
     openQuestions = addresses.size();
     return addresses;
   }
 
-  private synchronized void heard(
-      ClusterState cluster, PeerAddress address, Optional<StatusResponse> answer) {
+  private synchronized void heard(PeerAddress address, Optional<StatusResponse> answer) {
+    var known = cluster.get();
     answer
-        .filter(status -> status.getClusterId() == cluster.id() && status.getMemberId() != self)
+        .filter(status -> status.getClusterId() == known.id() && status.getMemberId() != self)
         .ifPresent(status -> answers.put(address, status));
     if (--openQuestions > 0) {
       return;
     }
-    var found = new HashMap<Long, PeerAddress>();
-    for (var member : cluster.members()) {
-      newAddress(member).ifPresent(now -> found.put(member.id(), now));
-    }
-    found.forEach(
-        (member, now) -> {
-          if (!now.equals(moved.get(member))) {
-            LOG.infof("member %016x has moved to %s", member, now);
-          }
-        });
-    moved = Map.copyOf(found);
-    whenDone.accept(moved);
-    if (answers.isEmpty()) {
-      cluster.member(self).ifPresent(this::adviseIfMoved);
+    found.clear();
+    known.members().forEach(m -> locate(m).ifPresent(at -> found.put(m.id(), at)));
+    found.forEach(whenFound);
+    if (answers.isEmpty() && known.members().size() > 1) {
+      known.member(self).flatMap(MemberSearch::listed).ifPresent(this::adviseIfMoved);
     }
   }
 
   /**
-   * Returns the address that a member advertises, unless it has answered at the listed one. The
-   * address that was asked is of no use, because it may be that of a load balancer.
+   * Returns a member's listed address if it has answered there, otherwise the one that it
+   * advertises. The address that was asked may be that of a load balancer.
    */
-  private Optional<PeerAddress> newAddress(Member member) {
-    var listed = PeerAddress.first(member.peerUrls());
-    if (listed.map(answers::get).filter(s -> s.getMemberId() == member.id()).isPresent()) {
-      return Optional.empty();
-    }
-    return answers.values().stream()
-        .filter(status -> status.getMemberId() == member.id())
-        .findAny()
-        .flatMap(status -> PeerAddress.first(List.of(status.getPeerUrl())))
-        .filter(now -> !listed.equals(Optional.of(now)));
+  private Optional<PeerAddress> locate(Member member) {
+    return listed(member)
+        .filter(at -> answers.containsKey(at) && answers.get(at).getMemberId() == member.id())
+        .or(
+            () ->
+                answers.values().stream()
+                    .filter(status -> status.getMemberId() == member.id())
+                    .findAny()
+                    .flatMap(status -> PeerAddress.first(List.of(status.getPeerUrl()))));
   }
 
-  private void adviseIfMoved(Member own) {
-    var url = config.advertisedAddresses().peerUrl();
-    if (!advised && !own.peerUrls().contains(url)) {
+  private void adviseIfMoved(PeerAddress listed) {
+    var other = advertised().filter(at -> !at.authority().equals(listed.authority()));
+    if (!advised && other.isPresent()) {
       advised = true;
       LOG.warnf(
-          "this member has moved from %s to %s, and reaches no other member. If they have moved too, restart this node with --join and the new address of one of them",
-          String.join(", ", own.peerUrls()), url);
+          "this member is listed at %s, advertises %s, and reaches no other member. If they have moved, start each node with the new addresses of all in --join or --initial-cluster",
+          listed, other.get());
     }
+  }
+
+  private Optional<PeerAddress> advertised() {
+    return PeerAddress.first(List.of(config.advertisedAddresses().peerUrl()));
+  }
+
+  private static Optional<PeerAddress> listed(Member member) {
+    return PeerAddress.first(member.peerUrls());
   }
 }

@@ -173,6 +173,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   public synchronized void members(ClusterState cluster) {
     met.keySet().removeAll(cluster.removed());
     origins.keySet().removeAll(cluster.removed());
+    moved.keySet().removeAll(cluster.removed());
     var addresses = new HashMap<Long, PeerAddress>();
     for (var member : cluster.members()) {
       PeerAddress.first(member.peerUrls())
@@ -191,14 +192,13 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     connect();
   }
 
-  /**
-   * Uses these addresses in place of the listed ones. Each counts until the next call, or until the
-   * listed address of its member changes.
-   */
-  public synchronized void moved(Map<Long, PeerAddress> addresses) {
-    moved.clear();
-    moved.putAll(addresses);
-    moved.keySet().retainAll(targets.keySet());
+  /** Uses the address at which a member was found, until its listed address changes. */
+  public synchronized void found(long member, PeerAddress address) {
+    if (address.equals(listed.get(member))) {
+      moved.remove(member);
+    } else if (!address.equals(moved.put(member, address))) {
+      LOG.infof("member %016x has moved to %s", member, address);
+    }
     connect();
   }
 
@@ -226,7 +226,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
       var host = origin.getAddress().getHostAddress();
       origins.put(member, new PeerAddress(host, address.port(), address.tls()));
     }
-    if (!listed.containsKey(member)) {
+    if (moved.replace(member, address) != null || !listed.containsKey(member)) {
       connect();
     }
     var target = targets.get(member);

@@ -307,7 +307,11 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
             opened.replica(),
             changes,
             new MemberSearch(
-                identity.memberId(), config, others::status, opened.transport()::moved),
+                identity.memberId(),
+                this::cluster,
+                config,
+                others::status,
+                opened.transport()::found),
             () -> caughtUp.complete(null));
     var spaceHandover =
         new LowSpaceHandover(

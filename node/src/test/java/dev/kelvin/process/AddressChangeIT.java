@@ -49,13 +49,16 @@ class AddressChangeIT {
   }
 
   @Test
-  void membersThatAllMovedNeedTheAddressOfOne() {
+  void membersThatAllMovedAreToldTheNewAddresses() {
+    var places = nodes.stream().map(_ -> Place.onLoopback()).toList();
     nodes.forEach(NodeProcess::close);
-    var first = move(0, Place.onLoopback());
-    first.awaitOutput("restart this node with --join");
+    move(0, places.getFirst()).awaitOutput("with the new addresses of all in --join");
 
-    move(1, Place.onLoopback(), "--join", first.peerAddress());
-    move(2, Place.onLoopback(), "--join", first.peerAddress());
+    var all =
+        places.stream().map(p -> p.host() + ":" + p.peerPort()).collect(Collectors.joining(","));
+    for (int i = 0; i < 3; i++) {
+      move(i, places.get(i), "--join", all);
+    }
 
     assertWhole();
   }
