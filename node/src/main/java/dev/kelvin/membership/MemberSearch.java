@@ -60,7 +60,7 @@ public final class MemberSearch {
   }
 
   /** Starts a round, unless one is under way. Returns at once. */
-  void start() {
+  public void start() {
     for (var address : begin()) {
       question.accept(address, answer -> heard(address, answer));
     }
@@ -70,7 +70,7 @@ public final class MemberSearch {
    * Whether this member must give up its listed address for a moment. Members that have exchanged
    * their addresses would otherwise wait for each other. The one with the lowest ID gives way.
    */
-  synchronized boolean shouldGiveWay() {
+  public synchronized boolean shouldGiveWay() {
     var holders = new HashMap<PeerAddress, Long>();
     cluster.get().members().forEach(m -> listed(m).ifPresent(at -> holders.put(at, m.id())));
     var holder = advertised().map(holders::remove).orElse(null);

@@ -18,17 +18,13 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.group.RaftGroup;
 import dev.kelvin.membership.Joiner;
 import dev.kelvin.membership.MemberChanges;
-import dev.kelvin.membership.MemberRegistration;
-import dev.kelvin.membership.MemberSearch;
 import dev.kelvin.membership.PeerAdmission;
 import dev.kelvin.membership.Reconfiguration;
 import dev.kelvin.peer.MessageDelivery;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerChannels;
 import dev.kelvin.peer.PeerMeters;
-import dev.kelvin.proto.care.StatusResponse;
 import dev.kelvin.proto.peer.JoinResponse;
-import dev.kelvin.space.LowSpaceHandover;
 import dev.kelvin.store.ClusterState;
 import dev.kelvin.store.Member;
 import dev.kelvin.tls.ChannelSecurity;
@@ -299,39 +295,11 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
       sayRemoved();
       return;
     }
-    var registration =
-        new MemberRegistration(
-            this::identity,
-            this::cluster,
-            config,
-            opened.replica(),
-            changes,
-            new MemberSearch(
-                identity.memberId(),
-                this::cluster,
-                config,
-                others::status,
-                opened.transport()::found),
-            () -> caughtUp.complete(null));
-    var spaceHandover =
-        new LowSpaceHandover(
-            opened.replica()::status,
-            opened.replica().space()::isShort,
-            this::askForSpace,
-            changes::transferAsLeader);
+    var memberTasks = new MemberTasks(this, opened, others, changes, () -> caughtUp.complete(null));
     // The group's threads need this phase as soon as they start.
-    phase = new Phase.Running(identity, opened, registration, spaceHandover);
+    phase = new Phase.Running(identity, opened, memberTasks);
     opened.start(identity);
-    registration.start();
-    spaceHandover.start(tasks.timer);
-  }
-
-  private void askForSpace(long member, Consumer<Optional<Boolean>> answer) {
-    cluster()
-        .member(member)
-        .ifPresentOrElse(
-            m -> others.status(m, said -> answer.accept(said.map(StatusResponse::getShortOfSpace))),
-            () -> answer.accept(Optional.empty()));
+    memberTasks.start();
   }
 
   private void noStream(long member, Status why) {
@@ -366,7 +334,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
     if (now.removed().contains(self.memberId())) {
       tasks.offerAfter(Duration.ofMillis(removalMillis()), () -> removed(self));
     } else if (phase instanceof Phase.Running running) {
-      running.registration().clusterChanged();
+      running.tasks().clusterChanged();
     }
   }
 
@@ -392,7 +360,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
 
   /** Stops the running member. Readers see the next phase before the group closes. */
   private void stopMember(Phase.Running running, Identity next) {
-    running.stopTasks();
+    running.tasks().close();
     phase = Phase.of(next);
     running.group().close();
   }
@@ -498,7 +466,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
       }
       peerPort.close();
       if (last instanceof Phase.Running running) {
-        running.stopTasks();
+        running.tasks().close();
         // The group stays visible to readers, which learn from it that the node stops.
         running.group().close();
       }

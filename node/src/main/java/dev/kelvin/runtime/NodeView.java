@@ -173,7 +173,7 @@ abstract class NodeView implements Node, ManagedNode {
   @Override
   public long caughtUpAgoMillis() {
     return visiblePhase() instanceof Phase.Running running
-        ? running.registration().caughtUpAgoMillis()
+        ? running.tasks().caughtUpAgoMillis()
         : -1;
   }
 }

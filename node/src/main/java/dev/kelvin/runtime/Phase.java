@@ -3,9 +3,7 @@ package dev.kelvin.runtime;
 import dev.kelvin.datadir.Identity;
 import dev.kelvin.group.RaftGroup;
 import dev.kelvin.membership.Joiner;
-import dev.kelvin.membership.MemberRegistration;
 import dev.kelvin.membership.NodeState;
-import dev.kelvin.space.LowSpaceHandover;
 import java.util.Optional;
 
 /**
@@ -51,22 +49,13 @@ sealed interface Phase {
    *     requests do not allocate one.
    */
   record Running(
-      Identity identity,
-      RaftGroup group,
-      MemberRegistration registration,
-      LowSpaceHandover spaceHandover,
-      Optional<LocalMember> member)
+      Identity identity, RaftGroup group, MemberTasks tasks, Optional<LocalMember> member)
       implements Phase {
-    Running(
-        Identity identity,
-        RaftGroup group,
-        MemberRegistration registration,
-        LowSpaceHandover spaceHandover) {
+    Running(Identity identity, RaftGroup group, MemberTasks tasks) {
       this(
           identity,
           group,
-          registration,
-          spaceHandover,
+          tasks,
           Optional.of(
               new LocalMember(
                   group.replica(),
@@ -86,12 +75,6 @@ sealed interface Phase {
         }
       }
       return cluster.removed().contains(self) ? NodeState.REMOVED : NodeState.LEARNER;
-    }
-
-    /** Stops the periodic tasks, which need a running group. */
-    void stopTasks() {
-      registration.close();
-      spaceHandover.close();
     }
   }
 

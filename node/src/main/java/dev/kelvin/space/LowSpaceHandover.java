@@ -2,13 +2,10 @@ package dev.kelvin.space;
 
 import dev.kelvin.error.ApiError;
 import dev.kelvin.raft.RaftStatus;
-import dev.kelvin.task.PeriodicTask;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -21,9 +18,8 @@ import org.jboss.logging.Logger;
  * voter that has caught up most among those with enough space. If there is none, the leader stays,
  * because it can still serve reads and deletes.
  */
-public final class LowSpaceHandover implements AutoCloseable {
+public final class LowSpaceHandover {
   private static final Logger LOG = Logger.getLogger("kelvin.member");
-  private static final long PERIOD_MILLIS = 2_000;
 
   /**
    * Asks another member whether it is short of space. The answer is empty if it does not respond.
@@ -43,7 +39,6 @@ public final class LowSpaceHandover implements AutoCloseable {
   private final HandOver handOver;
   private final AtomicBoolean busy = new AtomicBoolean();
   private String lastSaid = "";
-  private ScheduledFuture<?> looks;
 
   public LowSpaceHandover(
       Supplier<RaftStatus> status,
@@ -56,13 +51,8 @@ public final class LowSpaceHandover implements AutoCloseable {
     this.handOver = handOver;
   }
 
-  public void start(ScheduledExecutorService timer) {
-    looks =
-        PeriodicTask.start(
-            timer, PERIOD_MILLIS, "The hand-over for want of disk space", this::look);
-  }
-
-  void look() {
+  /** Starts a transfer if one is needed and none is under way. Returns at once. */
+  public void look() {
     var now = status.get();
     if (!shortHere.getAsBoolean() || now.role() != RaftStatus.Role.LEADER) {
       forget();
@@ -127,14 +117,6 @@ public final class LowSpaceHandover implements AutoCloseable {
     if (!what.equals(lastSaid)) {
       lastSaid = what;
       LOG.warn(what);
-    }
-  }
-
-  @Override
-  public void close() {
-    // A node whose start fails closes this object without starting it.
-    if (looks != null) {
-      looks.cancel(false);
     }
   }
 }

@@ -129,9 +129,4 @@ class LowSpaceHandoverTest {
     assertEquals(List.of(), transfers);
   }
 
-  @Test
-  void canBeClosedWithoutAStart() {
-    care.close();
-    assertEquals(0, asked.size());
-  }
 }

@@ -1,0 +1,106 @@
+package dev.kelvin.runtime;
+
+import dev.kelvin.admin.AdminClient;
+import dev.kelvin.group.RaftGroup;
+import dev.kelvin.membership.CatchUpCheck;
+import dev.kelvin.membership.MemberRegistration;
+import dev.kelvin.membership.MemberSearch;
+import dev.kelvin.membership.Reconfiguration;
+import dev.kelvin.proto.care.StatusResponse;
+import dev.kelvin.space.LowSpaceHandover;
+import dev.kelvin.task.PeriodicTask;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
+import org.jboss.logging.Logger;
+
+/** The periodic tasks of a running member. They share one thread, and do not block it. */
+final class MemberTasks implements AutoCloseable {
+  private static final Logger LOG = Logger.getLogger("kelvin.member");
+
+  private static final long REGISTRATION_MILLIS = 100;
+  private static final long SEARCH_MILLIS = 2_000;
+  private static final long SPACE_MILLIS = 2_000;
+
+  private final NodeView node;
+  private final AdminClient others;
+  private final CatchUpCheck catchUp;
+  private final MemberSearch search;
+  private final MemberRegistration registration;
+  private final LowSpaceHandover spaceHandover;
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("kelvin-member").daemon().factory());
+
+  MemberTasks(
+      NodeView node,
+      RaftGroup group,
+      AdminClient others,
+      Reconfiguration changes,
+      Runnable whenCaughtUp) {
+    this.node = node;
+    this.others = others;
+    var replica = group.replica();
+    catchUp = new CatchUpCheck(replica, whenCaughtUp);
+    search =
+        new MemberSearch(
+            node.memberId(), node::cluster, node.config, others::status, group.transport()::found);
+    registration =
+        new MemberRegistration(
+            node::identity, node::cluster, node.config, replica, changes, search::shouldGiveWay);
+    spaceHandover =
+        new LowSpaceHandover(
+            replica::status,
+            replica.space()::isShort,
+            this::askForSpace,
+            changes::transferAsLeader);
+  }
+
+  void start() {
+    PeriodicTask.start(
+        timer, REGISTRATION_MILLIS, "The registration of this member", this::register);
+    PeriodicTask.start(timer, SEARCH_MILLIS, "The search for members", this::searchIfCutOff);
+    PeriodicTask.start(
+        timer, SPACE_MILLIS, "The hand-over for want of disk space", spaceHandover::look);
+  }
+
+  /** Advances the registration now, instead of at the end of its period. For any thread. */
+  void clusterChanged() {
+    try {
+      timer.execute(this::register);
+    } catch (RejectedExecutionException closed) {
+      LOG.debug("stopping: nothing to register");
+    }
+  }
+
+  long caughtUpAgoMillis() {
+    return catchUp.caughtUpAgoMillis();
+  }
+
+  private void register() {
+    catchUp.check();
+    registration.advance(caughtUpAgoMillis() >= 0);
+  }
+
+  /** Only a read shows that messages reach the leader. Its heartbeats arrive from any address. */
+  private void searchIfCutOff() {
+    if (!registration.isRegistered() || caughtUpAgoMillis() > SEARCH_MILLIS) {
+      search.start();
+    }
+  }
+
+  private void askForSpace(long member, Consumer<Optional<Boolean>> answer) {
+    node.cluster()
+        .member(member)
+        .ifPresentOrElse(
+            m -> others.status(m, said -> answer.accept(said.map(StatusResponse::getShortOfSpace))),
+            () -> answer.accept(Optional.empty()));
+  }
+
+  @Override
+  public void close() {
+    timer.shutdownNow();
+  }
+}
