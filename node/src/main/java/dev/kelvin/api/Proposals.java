@@ -1,5 +1,6 @@
 package dev.kelvin.api;
 
+import com.google.protobuf.ByteString;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.replica.Replica;
@@ -54,13 +55,18 @@ final class Proposals {
         new Replica.Completion() {
           @Override
           public void done(Outcome outcome) {
-            Answers.guarded(exchange, () -> answer(outcome));
+            Answers.guarded(exchange, () -> Answers.give(exchange, outcome));
           }
 
-          private void answer(Outcome outcome) {
-            var now = isOutdated(outcome) ? client(exchange) : client;
+          @Override
+          public void rejected(Outcome.Failed outcome, ByteString returned) {
+            Answers.guarded(exchange, () -> repeatOrAnswer(outcome, returned));
+          }
+
+          private void repeatOrAnswer(Outcome.Failed outcome, ByteString returned) {
+            var now = isOutdated(outcome.error()) ? client(exchange) : client;
             if (now.revision() > client.revision()) {
-              submit(now, kind, payload, cost, exchange);
+              submit(now, kind, returned.toByteArray(), cost, exchange);
             } else {
               Answers.give(exchange, outcome);
             }
@@ -83,8 +89,7 @@ final class Proposals {
         });
   }
 
-  private static boolean isOutdated(Outcome outcome) {
-    return outcome instanceof Outcome.Failed(var error)
-        && (error.equals(ApiError.OLD_AUTH_REVISION) || error.equals(ApiError.USER_EMPTY));
+  private static boolean isOutdated(ApiError error) {
+    return error.equals(ApiError.OLD_AUTH_REVISION) || error.equals(ApiError.USER_EMPTY);
   }
 }

@@ -55,6 +55,9 @@ import org.jboss.logging.Logger;
 public final class RaftGroup implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger("kelvin.member");
 
+  /** Limit on the entries that are read from the log for the store, and for each follower. */
+  private static final long READ_ENTRIES_BYTES = Runtime.getRuntime().maxMemory() / 16;
+
   private final DurableLog log;
   private final Store store;
   private final FileStoreDirectory storeDirectory;
@@ -154,9 +157,9 @@ public final class RaftGroup implements AutoCloseable {
             replication.heartbeatTicks(),
             defaults.maxMessageBytes(),
             defaults.maxInflightMessages(),
-            defaults.maxInflightBytes(),
+            Math.min(defaults.maxInflightBytes(), READ_ENTRIES_BYTES),
             defaults.maxUncommittedBytes(),
-            defaults.maxApplyingBytes());
+            Math.min(defaults.maxApplyingBytes(), READ_ENTRIES_BYTES));
     var sizes =
         ReplicaConfig.defaults(identity.memberId(), Ids.random(), replication.electionTicks());
     var replicaConfig =

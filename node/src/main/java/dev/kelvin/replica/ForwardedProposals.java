@@ -13,23 +13,26 @@ import java.util.stream.LongStream;
 /**
  * The proposals that other nodes have sent to this one. If it is the leader in their term, it
  * proposes them, otherwise it refuses them. Used only by the raft loop.
+ *
+ * <p>They share the memory of this node's own proposals until they are written. The senders give up
+ * after a timeout and send new proposals, so without a limit the queue could grow forever.
  */
 final class ForwardedProposals {
-  /**
-   * Limit on the bytes of the proposals that wait for this node's log. The senders give up after a
-   * timeout and send new proposals, so without a limit the queue could grow forever.
-   */
-  private static final long MAX_BYTES = 64L << 20;
-
   private final Raft raft;
+  private final PendingProposals memory;
   private final Transport transport;
   private final SpaceAdmission admission;
   private final ArrayDeque<Forward> waiting = new ArrayDeque<>();
   private long waitingBytes;
   private int waitingCommands;
 
-  ForwardedProposals(Raft raft, Transport transport, SpaceAdmission admission) {
+  /** Bytes that the last call of {@link #propose} has passed to the log. */
+  private long proposedBytes;
+
+  ForwardedProposals(
+      Raft raft, PendingProposals memory, Transport transport, SpaceAdmission admission) {
     this.raft = raft;
+    this.memory = memory;
     this.transport = transport;
     this.admission = admission;
   }
@@ -41,7 +44,7 @@ final class ForwardedProposals {
 
   void add(Forward forward) {
     int bytes = MessageCodec.size(forward);
-    if (waitingBytes + bytes > MAX_BYTES) {
+    if (!memory.reserve(bytes)) {
       refuse(forward, Reason.OVERLOADED, forward.requests());
     } else {
       waiting.add(forward);
@@ -50,11 +53,15 @@ final class ForwardedProposals {
     }
   }
 
-  /** Proposes or refuses everything that waits. */
+  /** Proposes or refuses everything that waits. Called when the log has written the last batch. */
   void propose() {
     for (var forward = waiting.poll(); forward != null; forward = waiting.poll()) {
       propose(forward);
     }
+    if (proposedBytes > 0) {
+      memory.release(proposedBytes);
+    }
+    proposedBytes = waitingBytes;
     waitingBytes = 0;
     waitingCommands = 0;
   }

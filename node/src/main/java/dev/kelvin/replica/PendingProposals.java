@@ -2,6 +2,7 @@ package dev.kelvin.replica;
 
 import dev.kelvin.replica.Replica.Completion;
 import dev.kelvin.replica.Replica.Failure;
+import dev.kelvin.store.CommandCodec;
 import dev.kelvin.store.Outcome;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -48,7 +49,12 @@ final class PendingProposals {
     }
 
     void done(Outcome outcome, CallbackBatch batch) {
-      batch.add(executor, () -> completion.done(outcome));
+      if (outcome instanceof Outcome.Failed failed) {
+        var payload = CommandCodec.standard().decode(command).payload();
+        batch.add(executor, () -> completion.rejected(failed, payload));
+      } else {
+        batch.add(executor, () -> completion.done(outcome));
+      }
     }
 
     void fail(Failure failure, CallbackBatch batch) {
@@ -90,8 +96,7 @@ final class PendingProposals {
       Executor executor,
       Completion completion,
       long deadline) {
-    if (bytes.addAndGet(size) > maxBytes) {
-      bytes.addAndGet(-size);
+    if (!reserve(size)) {
       return null;
     }
     for (long request = nextFree(); request != 0; request = nextFree()) {
@@ -103,8 +108,21 @@ final class PendingProposals {
       }
       bytes.addAndGet(size - pending.command.length);
     }
-    bytes.addAndGet(-size);
+    release(size);
     return null;
+  }
+
+  /** Counts bytes towards the limit, also those of proposals that other members have forwarded. */
+  boolean reserve(int size) {
+    if (bytes.addAndGet(size) > maxBytes) {
+      release(size);
+      return false;
+    }
+    return true;
+  }
+
+  void release(long size) {
+    bytes.addAndGet(-size);
   }
 
   /**
@@ -150,7 +168,7 @@ final class PendingProposals {
         || !slots.compareAndSet(slot, pending, null)) {
       return null;
     }
-    bytes.addAndGet(-pending.command.length);
+    release(pending.command.length);
     return pending;
   }
 

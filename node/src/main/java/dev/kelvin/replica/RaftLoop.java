@@ -95,6 +95,7 @@ final class RaftLoop {
       Raft raft,
       Mailbox mailbox,
       Proposer proposer,
+      ForwardedProposals forwards,
       Reads reads,
       LogLoop logLoop,
       ApplyLoop applyLoop,
@@ -113,7 +114,7 @@ final class RaftLoop {
     this.raft = raft;
     this.mailbox = mailbox;
     this.proposer = proposer;
-    this.forwards = new ForwardedProposals(raft, transport, admission);
+    this.forwards = forwards;
     this.reads = reads;
     this.logLoop = logLoop;
     this.applyLoop = applyLoop;

@@ -115,6 +115,7 @@ public final class RaftReplica implements Replica, Transport.Receiver {
             raft,
             mailbox,
             proposer,
+            new ForwardedProposals(raft, requests, transport, admission),
             reads,
             logLoop,
             applyLoop,

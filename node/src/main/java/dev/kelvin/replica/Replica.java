@@ -1,5 +1,6 @@
 package dev.kelvin.replica;
 
+import com.google.protobuf.ByteString;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.raft.RaftStatus;
@@ -16,6 +17,14 @@ public interface Replica {
   /** Receives the outcome of a proposal. */
   interface Completion {
     void done(Outcome outcome);
+
+    /**
+     * The command was applied and has failed. Its payload is returned, so that a receiver that
+     * proposes it again need not keep a copy meanwhile.
+     */
+    default void rejected(Outcome.Failed outcome, ByteString payload) {
+      done(outcome);
+    }
 
     void failed(Failure failure);
 

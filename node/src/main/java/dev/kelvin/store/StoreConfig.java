@@ -29,13 +29,13 @@ public record StoreConfig(
     CommandCodec codec) {
   /**
    * For production. The cache of current versions takes as much heap as the block cache takes other
-   * memory.
+   * memory, but at most a quarter of the heap.
    */
   public static StoreConfig sized(long cacheBytes, long memtableBytes) {
     return new StoreConfig(
         cacheBytes,
         memtableBytes,
-        cacheBytes,
+        Math.min(cacheBytes, Runtime.getRuntime().maxMemory() / 4),
         8 << 20,
         128,
         512,

@@ -1,5 +1,6 @@
 package dev.kelvin.api;
 
+import com.google.protobuf.ByteString;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.raft.Membership;
 import dev.kelvin.raft.RaftStatus;
@@ -67,8 +68,11 @@ public final class FakeReplica implements Replica {
             store.apply(kind, payload);
             completion.failed(Failure.TIMEOUT);
           } else {
-            completion.done(
-                completion.charge(outcome != null ? outcome : store.apply(kind, payload)));
+            switch (outcome != null ? outcome : store.apply(kind, payload)) {
+              case Outcome.Failed failed ->
+                  completion.rejected(failed, ByteString.copyFrom(payload));
+              case Outcome applied -> completion.done(completion.charge(applied));
+            }
           }
         };
     // A test that has seen the new count may call release(), which must find the proposal.

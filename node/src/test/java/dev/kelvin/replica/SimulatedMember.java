@@ -37,8 +37,12 @@ final class SimulatedMember implements AutoCloseable {
    * @param messages receives what the replica sends to other members
    */
   RaftReplica replica(Consumer<PeerMessage> messages) {
+    return replica(ReplicaConfig.defaults(1, incarnations.nextLong(), 100), messages);
+  }
+
+  RaftReplica replica(ReplicaConfig config, Consumer<PeerMessage> messages) {
     return new RaftReplica(
-        ReplicaConfig.defaults(1, incarnations.nextLong(), 100),
+        config,
         RaftConfig.defaults(1),
         log,
         store,

@@ -128,5 +128,4 @@ class LowSpaceHandoverTest {
     assertEquals(0, asked.size());
     assertEquals(List.of(), transfers);
   }
-
 }

@@ -1,0 +1,83 @@
+package dev.kelvin.replica;
+
+import static dev.kelvin.replica.SimulatedMember.LEADER;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.kelvin.peer.PeerMessage;
+import dev.kelvin.peer.PeerMessage.Forward;
+import dev.kelvin.peer.PeerMessage.ForwardRefused;
+import dev.kelvin.peer.PeerMessage.Reason;
+import dev.kelvin.raft.Entry;
+import dev.kelvin.raft.EntryKind;
+import dev.kelvin.raft.Message.AppendRequest;
+import dev.kelvin.replica.Replica.Failure;
+import dev.kelvin.store.CommandKind;
+import dev.kelvin.store.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A member with memory for one write. A forwarded one waits for its busy log. */
+class ForwardedProposalsTest implements Replica.Completion {
+  private static final byte[] WRITE = new byte[40 << 10];
+
+  private final SimulatedMember member = new SimulatedMember();
+  private final List<Reason> refusals = new ArrayList<>();
+  private final List<Failure> failures = new ArrayList<>();
+  private final RaftReplica replica =
+      member.replica(
+          new ReplicaConfig(1, 77, 256, 64 << 10, 256, 100, 1 << 20, 0),
+          message -> {
+            if (message instanceof ForwardRefused refused) {
+              refusals.add(refused.reason());
+            }
+          });
+
+  ForwardedProposalsTest() {
+    var entry = new Entry(1, 1, EntryKind.NOOP, new byte[0]);
+    replica.receive(
+        new PeerMessage.Consensus(new AppendRequest(LEADER, 1, 1, 0, 0, 0, List.of(entry))));
+    replica.raftStep();
+    forward();
+  }
+
+  @AfterEach
+  void close() {
+    member.close();
+  }
+
+  @Override
+  public void done(Outcome outcome) {
+    throw new AssertionError(outcome);
+  }
+
+  @Override
+  public void failed(Failure failure) {
+    failures.add(failure);
+  }
+
+  private void forward() {
+    replica.receive(new Forward(3, 1, 1, false, new long[] {1}, List.of(WRITE)));
+    replica.raftStep();
+  }
+
+  @Test
+  void furtherWritesAreRefused() {
+    forward();
+    replica.propose(CommandKind.PUT, WRITE, Runnable::run, this);
+    assertEquals(List.of(Reason.OVERLOADED), refusals);
+    assertEquals(List.of(Failure.TOO_MANY_REQUESTS), failures);
+  }
+
+  @Test
+  void itsMemoryIsFreeAfterwards() {
+    replica.logStep();
+    replica.raftStep();
+    replica.tick();
+    replica.raftStep();
+    replica.propose(CommandKind.PUT, WRITE, Runnable::run, this);
+    assertEquals(List.of(Reason.NOT_LEADER), refusals);
+    assertEquals(List.of(), failures);
+  }
+}
