@@ -3,6 +3,7 @@ package dev.kelvin.admin;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.membership.LeaderClient;
 import dev.kelvin.membership.MemberChanges;
+import dev.kelvin.membership.MemberSearch;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerChannels;
 import dev.kelvin.proto.care.CareGrpc;
@@ -14,11 +15,11 @@ import dev.kelvin.proto.care.Routing;
 import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.care.StatusResponse;
 import dev.kelvin.proto.care.TransferRequest;
-import dev.kelvin.proto.care.TransferResponse;
 import dev.kelvin.proto.care.UpdateRequest;
 import dev.kelvin.store.ClusterState;
 import dev.kelvin.store.Member;
 import dev.kelvin.store.MemberChange;
+import dev.kelvin.tls.ChannelSecurity;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -41,6 +42,9 @@ public final class AdminClient implements LeaderClient {
 
   private static final long STATUS_MILLIS = 1_000;
 
+  /** The first TLS handshakes of nodes that start together take long. */
+  private static final long SEARCH_MILLIS = 3_000;
+
   private final PeerChannels channels;
   private final EventLoopGroup loops;
 
@@ -61,18 +65,12 @@ public final class AdminClient implements LeaderClient {
     var stub = CareGrpc.newStub(channel).withDeadlineAfter(CHANGE_SECONDS, TimeUnit.SECONDS);
     var routing = routing(cluster);
     var observer =
-        new Once<MembersResponse>(channel) {
-          @Override
-          void answered(MembersResponse response) {
-            answer.done(
-                AdminMessages.member(response.getMember()), AdminMessages.members(response));
-          }
-
-          @Override
-          void refused(ApiError refusal) {
-            answer.refused(refusal);
-          }
-        };
+        new Once<MembersResponse>(
+            channel,
+            response ->
+                answer.done(
+                    AdminMessages.member(response.getMember()), AdminMessages.members(response)),
+            failure -> answer.refused(refusal(failure)));
     switch (change) {
       case MemberChange.Add(var member) -> stub.add(AdminMessages.add(member, routing), observer);
       case MemberChange.Promote(long id) ->
@@ -106,17 +104,7 @@ public final class AdminClient implements LeaderClient {
         .withDeadlineAfter(CHANGE_SECONDS, TimeUnit.SECONDS)
         .transfer(
             TransferRequest.newBuilder().setTo(to).setRouting(routing(cluster)).build(),
-            new Once<TransferResponse>(channel) {
-              @Override
-              void answered(TransferResponse response) {
-                answer.accept(Optional.empty());
-              }
-
-              @Override
-              void refused(ApiError refusal) {
-                answer.accept(Optional.of(refusal));
-              }
-            });
+            confirmation(channel, answer));
   }
 
   /** Asks a member for its status. The answer is empty if the member does not respond. */
@@ -134,22 +122,36 @@ public final class AdminClient implements LeaderClient {
 
   /** Asks the node at an address for its status. The answer is empty if no node responds. */
   public void status(PeerAddress address, Consumer<Optional<StatusResponse>> answer) {
+    status(
+        address,
+        STATUS_MILLIS,
+        status -> answer.accept(Optional.of(status)),
+        _ -> answer.accept(Optional.empty()));
+  }
+
+  /** Asks who is at an address, as a {@link MemberSearch.Question}. */
+  public void identify(
+      PeerAddress address, Consumer<StatusResponse> answer, Consumer<String> failure) {
+    status(
+        address,
+        SEARCH_MILLIS,
+        answer,
+        why ->
+            failure.accept(
+                why.getCode() == Status.Code.DEADLINE_EXCEEDED
+                    ? "it does not answer in time"
+                    : ChannelSecurity.reason(why)));
+  }
+
+  private void status(
+      PeerAddress address,
+      long timeoutMillis,
+      Consumer<StatusResponse> answer,
+      Consumer<Status> failure) {
     var channel = connect(address);
     CareGrpc.newStub(channel)
-        .withDeadlineAfter(STATUS_MILLIS, TimeUnit.MILLISECONDS)
-        .status(
-            StatusRequest.getDefaultInstance(),
-            new Once<StatusResponse>(channel) {
-              @Override
-              void answered(StatusResponse response) {
-                answer.accept(Optional.of(response));
-              }
-
-              @Override
-              void refused(ApiError refusal) {
-                answer.accept(Optional.empty());
-              }
-            });
+        .withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS)
+        .status(StatusRequest.getDefaultInstance(), new Once<>(channel, answer, failure));
   }
 
   /**
@@ -160,19 +162,7 @@ public final class AdminClient implements LeaderClient {
     var channel = connect(address);
     CareGrpc.newStub(channel)
         .withDeadlineAfter(CHANGE_SECONDS, TimeUnit.SECONDS)
-        .join(
-            request,
-            new Once<StatusResponse>(channel) {
-              @Override
-              void answered(StatusResponse response) {
-                answer.accept(Optional.empty());
-              }
-
-              @Override
-              void refused(ApiError refusal) {
-                answer.accept(Optional.of(refusal));
-              }
-            });
+        .join(request, confirmation(channel, answer));
   }
 
   private static Routing routing(ClusterState cluster) {
@@ -192,18 +182,39 @@ public final class AdminClient implements LeaderClient {
         .build();
   }
 
+  private static <T> Once<T> confirmation(
+      ManagedChannel channel, Consumer<Optional<ApiError>> answer) {
+    return new Once<>(
+        channel,
+        _ -> answer.accept(Optional.empty()),
+        failure -> answer.accept(Optional.of(refusal(failure))));
+  }
+
+  /** Returns the other node's refusal, or a timeout if the connection has failed. */
+  private static ApiError refusal(Status failure) {
+    var text = failure.getDescription();
+    boolean refused =
+        switch (failure.getCode()) {
+          case DEADLINE_EXCEEDED -> false;
+          case UNAVAILABLE ->
+              text != null && (text.startsWith("etcdserver: ") || text.startsWith("kelvin: "));
+          default -> text != null;
+        };
+    return refused ? new ApiError(failure.getCode().value(), text) : ApiError.TIMEOUT;
+  }
+
   /** Receives one answer, then closes the connection. */
-  private abstract static class Once<T> implements StreamObserver<T> {
+  private static final class Once<T> implements StreamObserver<T> {
     private final ManagedChannel channel;
+    private final Consumer<T> answer;
+    private final Consumer<Status> failure;
     private T received;
 
-    Once(ManagedChannel channel) {
+    Once(ManagedChannel channel, Consumer<T> answer, Consumer<Status> failure) {
       this.channel = channel;
+      this.answer = answer;
+      this.failure = failure;
     }
-
-    abstract void answered(T response);
-
-    abstract void refused(ApiError refusal);
 
     @Override
     public void onNext(T response) {
@@ -214,31 +225,16 @@ public final class AdminClient implements LeaderClient {
     @Override
     public void onError(Throwable error) {
       channel.shutdown();
-      var status = Status.fromThrowable(error);
-      refused(
-          isRefusal(status)
-              ? new ApiError(status.getCode().value(), status.getDescription())
-              : ApiError.TIMEOUT);
-    }
-
-    /** Whether the other node has refused the call, and not gRPC because the connection failed. */
-    private static boolean isRefusal(Status status) {
-      var text = status.getDescription();
-      return switch (status.getCode()) {
-        case DEADLINE_EXCEEDED -> false;
-        case UNAVAILABLE ->
-            text != null && (text.startsWith("etcdserver: ") || text.startsWith("kelvin: "));
-        default -> text != null;
-      };
+      failure.accept(Status.fromThrowable(error));
     }
 
     @Override
     public void onCompleted() {
       channel.shutdown();
       if (received == null) {
-        refused(ApiError.TIMEOUT);
+        failure.accept(Status.UNKNOWN);
       } else {
-        answered(received);
+        answer.accept(received);
       }
     }
   }

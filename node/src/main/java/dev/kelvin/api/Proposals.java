@@ -1,12 +1,12 @@
 package dev.kelvin.api;
 
-import com.google.protobuf.ByteString;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.replica.Replica;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.store.CommandKind;
 import dev.kelvin.store.Outcome;
+import java.util.function.Supplier;
 
 /** Passes checked requests to the replica, and answers them when they are applied. */
 final class Proposals {
@@ -59,14 +59,14 @@ final class Proposals {
           }
 
           @Override
-          public void rejected(Outcome.Failed outcome, ByteString returned) {
+          public void rejected(Outcome.Failed outcome, Supplier<byte[]> returned) {
             Answers.guarded(exchange, () -> repeatOrAnswer(outcome, returned));
           }
 
-          private void repeatOrAnswer(Outcome.Failed outcome, ByteString returned) {
+          private void repeatOrAnswer(Outcome.Failed outcome, Supplier<byte[]> returned) {
             var now = isOutdated(outcome.error()) ? client(exchange) : client;
             if (now.revision() > client.revision()) {
-              submit(now, kind, returned.toByteArray(), cost, exchange);
+              submit(now, kind, returned.get(), cost, exchange);
             } else {
               Answers.give(exchange, outcome);
             }

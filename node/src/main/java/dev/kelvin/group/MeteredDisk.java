@@ -2,14 +2,23 @@ package dev.kelvin.group;
 
 import dev.kelvin.log.Disk;
 import dev.kelvin.meter.Histogram;
+import dev.kelvin.task.RepeatedWarning;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import org.jboss.logging.Logger;
 
 /** Measures the writes and syncs of the log. The log itself uses no clock. */
 final class MeteredDisk implements Disk {
+  private static final Logger LOG = Logger.getLogger("kelvin.member");
+
+  /** As in etcd. */
+  private static final long SLOW_FORCE_MILLIS = 1_000;
+
   private final Disk disk;
+  private final RepeatedWarning slow = new RepeatedWarning();
 
   /** etcd's buckets: 1 ms, doubled up to 8.2 s. */
   private final Histogram forces = Histogram.exponential(0.001, 2, 14);
@@ -103,6 +112,10 @@ final class MeteredDisk implements Disk {
       long begin = System.nanoTime();
       file.force();
       forces.recordSince(begin);
+      long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
+      if (millis >= SLOW_FORCE_MILLIS && slow.due()) {
+        LOG.warnf("the disk is slow: a sync of the log took %d ms", millis);
+      }
     }
 
     @Override

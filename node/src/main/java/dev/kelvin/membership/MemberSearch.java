@@ -5,12 +5,14 @@ import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.proto.care.StatusResponse;
 import dev.kelvin.store.ClusterState;
 import dev.kelvin.store.Member;
+import dev.kelvin.task.RepeatedWarning;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -26,10 +28,18 @@ import org.jboss.logging.Logger;
 public final class MemberSearch {
   private static final Logger LOG = Logger.getLogger("kelvin.member");
 
+  /** Others may not have started yet, so the first rounds without a member cause no warning. */
+  private static final int PATIENT_ROUNDS = 3;
+
+  /** Asks the node at an address for its status. Without one, it gives the reason. */
+  public interface Question {
+    void ask(PeerAddress address, Consumer<StatusResponse> answer, Consumer<String> failure);
+  }
+
   private final long self;
   private final Supplier<ClusterState> cluster;
   private final NodeConfig config;
-  private final BiConsumer<PeerAddress, Consumer<Optional<StatusResponse>>> question;
+  private final Question question;
   private final BiConsumer<Long, PeerAddress> whenFound;
 
   private int openQuestions;
@@ -40,17 +50,22 @@ public final class MemberSearch {
   /** Where the members are that answered in the last complete round. */
   private final Map<Long, PeerAddress> found = new HashMap<>();
 
-  private boolean advised;
+  /** The addresses of the current round at which nobody answered, with the reasons. */
+  private final Map<String, String> failures = new TreeMap<>();
+
+  /** Number of rounds in a row in which no other member has answered. */
+  private int fruitlessRounds;
+
+  private final RepeatedWarning warning = new RepeatedWarning();
 
   /**
-   * @param question asks the node at an address for its status; the answer is empty without one
    * @param whenFound gets each member that has answered, and its address
    */
   public MemberSearch(
       long self,
       Supplier<ClusterState> cluster,
       NodeConfig config,
-      BiConsumer<PeerAddress, Consumer<Optional<StatusResponse>>> question,
+      Question question,
       BiConsumer<Long, PeerAddress> whenFound) {
     this.self = self;
     this.cluster = cluster;
@@ -62,7 +77,7 @@ public final class MemberSearch {
   /** Starts a round, unless one is under way. Returns at once. */
   public void start() {
     for (var address : begin()) {
-      question.accept(address, answer -> heard(address, answer));
+      question.ask(address, status -> heard(address, status), reason -> failed(address, reason));
     }
   }
 
@@ -96,22 +111,33 @@ public final class MemberSearch {
       }
     }
     answers.clear();
+    failures.clear();
     openQuestions = addresses.size();
     return addresses;
   }
 
-  private synchronized void heard(PeerAddress address, Optional<StatusResponse> answer) {
-    var known = cluster.get();
-    answer
-        .filter(status -> status.getClusterId() == known.id() && status.getMemberId() != self)
-        .ifPresent(status -> answers.put(address, status));
+  private synchronized void heard(PeerAddress address, StatusResponse status) {
+    if (status.getClusterId() == cluster.get().id() && status.getMemberId() != self) {
+      answers.put(address, status);
+    }
+    closeQuestion();
+  }
+
+  private synchronized void failed(PeerAddress address, String reason) {
+    failures.put(address.authority(), reason);
+    closeQuestion();
+  }
+
+  private void closeQuestion() {
     if (--openQuestions > 0) {
       return;
     }
+    var known = cluster.get();
     found.clear();
     known.members().forEach(m -> locate(m).ifPresent(at -> found.put(m.id(), at)));
     found.forEach(whenFound);
-    if (answers.isEmpty() && known.members().size() > 1) {
+    fruitlessRounds = answers.isEmpty() && known.members().size() > 1 ? fruitlessRounds + 1 : 0;
+    if (fruitlessRounds >= PATIENT_ROUNDS) {
       known.member(self).flatMap(MemberSearch::listed).ifPresent(this::adviseIfMoved);
     }
   }
@@ -133,11 +159,11 @@ public final class MemberSearch {
 
   private void adviseIfMoved(PeerAddress listed) {
     var other = advertised().filter(at -> !at.authority().equals(listed.authority()));
-    if (!advised && other.isPresent()) {
-      advised = true;
+    if (other.isPresent() && warning.due()) {
       LOG.warnf(
           "this member is listed at %s, advertises %s, and reaches no other member. If they have moved, start each node with the new addresses of all in --join or --initial-cluster",
           listed, other.get());
+      failures.forEach((address, reason) -> LOG.warnf("asked at %s: %s", address, reason));
     }
   }
 

@@ -16,7 +16,6 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -250,12 +249,12 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     addresses.putAll(listed);
     addresses.putAll(moved);
     var now = new HashMap<Long, Target>();
-    var gone = new ArrayList<Target>();
+    var gone = new HashMap<Long, Target>();
     for (var old : targets.entrySet()) {
       if (old.getValue().address.equals(addresses.get(old.getKey()))) {
         now.put(old.getKey(), old.getValue());
       } else {
-        gone.add(old.getValue());
+        gone.put(old.getKey(), old.getValue());
       }
     }
     addresses.forEach(
@@ -265,7 +264,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
           }
         });
     targets = Map.copyOf(now);
-    gone.forEach(target -> target.link.close());
+    gone.forEach((member, target) -> target.link.close(now.containsKey(member)));
   }
 
   private Target connect(long member, PeerAddress address) {
@@ -319,7 +318,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   public void close() {
     synchronized (this) {
       closed = true;
-      targets.values().forEach(target -> target.link.close());
+      targets.values().forEach(target -> target.link.close(false));
       targets = Map.of();
     }
     snapshots.shutdownNow();

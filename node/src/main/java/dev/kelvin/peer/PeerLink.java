@@ -33,6 +33,7 @@ final class PeerLink {
   private static final int MAX_FRAME_BYTES = 1 << 20;
   private static final String LEFT =
       "it stops, or does not count this node among the members any more";
+  private static final String MOVED = "it connects again, to another address of this node";
   private static final String ENDED = "it has ended the stream, for example because it stops";
   private static final long FIRST_BACKOFF_MILLIS = 10;
   private static final long MAX_BACKOFF_MILLIS = 1000;
@@ -104,7 +105,10 @@ final class PeerLink {
     }
   }
 
-  void close() {
+  /**
+   * @param replaced whether a link to another address of the member takes over
+   */
+  void close(boolean replaced) {
     loop.execute(
         () -> {
           closed = true;
@@ -113,7 +117,7 @@ final class PeerLink {
             call.cancel("member gone or node stopping", null);
           }
           if (accepted != null) {
-            accepted.end(Status.UNAVAILABLE.withDescription(LEFT));
+            accepted.end(Status.UNAVAILABLE.withDescription(replaced ? MOVED : LEFT));
           }
           channel.shutdownNow();
         });

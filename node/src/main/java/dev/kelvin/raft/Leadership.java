@@ -11,10 +11,12 @@ import java.util.List;
  */
 final class Leadership {
   /**
-   * Number of election timeouts for which a leader may lag in writing an entry that the others have
-   * committed. After that, it transfers its leadership.
+   * Number of election timeouts at which {@link #lagTicks} makes a leader transfer its leadership.
    */
   private static final int PATIENCE = 3;
+
+  /** A leader's write lags if the others have committed it an election timeout / this ago. */
+  private static final int TOLERANCE_DIVISOR = 5;
 
   private record Proposal(long lastIndex, long bytes) {}
 
@@ -51,6 +53,14 @@ final class Leadership {
   private long awaited;
 
   private int awaitedTicks;
+
+  /**
+   * Grows with each tick in which a write lags, and shrinks with each other one. So many writes
+   * that lag a little count like one that lags long, but a disk that is sometimes the slowest does
+   * not.
+   */
+  private int lagTicks;
+
   private int heartbeatElapsed;
   private int electionElapsed;
   private boolean heartbeatDue = true;
@@ -189,6 +199,8 @@ final class Leadership {
     } else {
       awaitedTicks++;
     }
+    boolean lags = awaitedTicks > config.electionTicks() / TOLERANCE_DIVISOR;
+    lagTicks = Math.max(0, lagTicks + (lags ? 1 : -1));
     if (++heartbeatElapsed >= config.heartbeatTicks()) {
       heartbeatElapsed = 0;
       heartbeatDue = true;
@@ -324,6 +336,7 @@ final class Leadership {
   boolean giveAway() {
     if (transferTarget == 0 && !givenAway) {
       givenAway = true;
+      listener.overtaken();
       Progress successor = null;
       for (Progress peer : peers) {
         boolean may = !peer.learner && peer.member != config.member();
@@ -343,7 +356,7 @@ final class Leadership {
    */
   boolean overtaken(boolean writesHang) {
     return log.commit() > log.persistedIndex()
-        && (writesHang || awaitedTicks >= PATIENCE * config.electionTicks());
+        && (writesHang || lagTicks >= PATIENCE * config.electionTicks());
   }
 
   private void endTransfer() {

@@ -13,6 +13,12 @@ public interface RaftListener {
   /** This member enters a term whose election the leader has asked for. */
   default void transferStarted(long term) {}
 
+  /**
+   * This member gives up leadership, because the others commit entries long before it has written
+   * them.
+   */
+  default void overtaken() {}
+
   /** This member refuses a vote or a pre-vote. */
   default void voteRefused(Message.VoteRequest request, String reason) {}
 

@@ -50,8 +50,7 @@ final class PendingProposals {
 
     void done(Outcome outcome, CallbackBatch batch) {
       if (outcome instanceof Outcome.Failed failed) {
-        var payload = CommandCodec.standard().decode(command).payload();
-        batch.add(executor, () -> completion.rejected(failed, payload));
+        batch.add(executor, () -> completion.rejected(failed, () -> CommandCodec.payload(command)));
       } else {
         batch.add(executor, () -> completion.done(outcome));
       }

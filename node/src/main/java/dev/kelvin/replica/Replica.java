@@ -1,12 +1,12 @@
 package dev.kelvin.replica;
 
-import com.google.protobuf.ByteString;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.store.CommandKind;
 import dev.kelvin.store.Outcome;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * One replica of the group, as the servers and the runtime use it. Every call returns at once.
@@ -22,7 +22,7 @@ public interface Replica {
      * The command was applied and has failed. Its payload is returned, so that a receiver that
      * proposes it again need not keep a copy meanwhile.
      */
-    default void rejected(Outcome.Failed outcome, ByteString payload) {
+    default void rejected(Outcome.Failed outcome, Supplier<byte[]> payload) {
       done(outcome);
     }
 

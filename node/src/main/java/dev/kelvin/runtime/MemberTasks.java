@@ -46,7 +46,11 @@ final class MemberTasks implements AutoCloseable {
     catchUp = new CatchUpCheck(replica, whenCaughtUp);
     search =
         new MemberSearch(
-            node.memberId(), node::cluster, node.config, others::status, group.transport()::found);
+            node.memberId(),
+            node::cluster,
+            node.config,
+            others::identify,
+            group.transport()::found);
     registration =
         new MemberRegistration(
             node::identity, node::cluster, node.config, replica, changes, search::shouldGiveWay);

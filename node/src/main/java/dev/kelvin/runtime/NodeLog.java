@@ -125,6 +125,11 @@ final class NodeLog {
       }
 
       @Override
+      public void overtaken() {
+        LOG.warn("this node leads and its disk is slower than those of the others: handing over");
+      }
+
+      @Override
       public void voteRefused(Message.VoteRequest request, String reason) {
         if (LOG.isDebugEnabled()) {
           LOG.debugf(

@@ -119,6 +119,11 @@ public final class CommandCodec {
         UnsafeByteOperations.unsafeWrap(data, payload, data.length - payload));
   }
 
+  /** Returns a copy of the payload of an entry that this release has encoded. */
+  public static byte[] payload(byte[] data) {
+    return STANDARD.decode(data).payload().toByteArray();
+  }
+
   private static Principal client(byte[] data, int payload) {
     int user = HEADER + Long.BYTES;
     return new Principal(

@@ -1,5 +1,6 @@
 package dev.kelvin.transport;
 
+import dev.kelvin.task.RepeatedWarning;
 import io.netty.channel.Channel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.kelvin.transport;
 
+import dev.kelvin.task.RepeatedWarning;
 import io.netty.channel.Channel;
 import java.io.IOException;
 import java.nio.file.Files;

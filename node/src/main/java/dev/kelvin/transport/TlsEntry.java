@@ -143,16 +143,22 @@ final class TlsEntry extends ChannelInboundHandlerAdapter {
 
   /** The handler that decrypts sends an alert, and then closes the connection. */
   private void tell(ChannelHandlerContext context, Throwable cause) {
-    var mistake =
-        switch (cause) {
-          // Probes and load balancers connect and say nothing.
-          case ClosedChannelException _ -> null;
-          case NotSslRecordException _ -> "does not speak TLS, which this port requires";
-          default -> "was refused: " + TlsFailure.reason(cause);
-        };
-    if (mistake != null) {
-      mistakes.accept(context.channel().remoteAddress(), mistake);
+    if (hasLeft(cause)) {
+      return;
     }
+    var mistake =
+        cause instanceof NotSslRecordException
+            ? "does not speak TLS, which this port requires"
+            : "was refused: " + TlsFailure.reason(cause);
+    mistakes.accept(context.channel().remoteAddress(), mistake);
+  }
+
+  /** Probes and load balancers connect and say nothing. Other clients give up at their deadline. */
+  private static boolean hasLeft(Throwable cause) {
+    return cause != null
+        && (cause instanceof ClosedChannelException
+            || String.valueOf(cause.getMessage()).contains("user_canceled")
+            || hasLeft(cause.getCause()));
   }
 
   /** Those of the handshake were told already, and the others end the connection, too. */

@@ -1,6 +1,5 @@
 package dev.kelvin.api;
 
-import com.google.protobuf.ByteString;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.raft.Membership;
 import dev.kelvin.raft.RaftStatus;
@@ -69,8 +68,7 @@ public final class FakeReplica implements Replica {
             completion.failed(Failure.TIMEOUT);
           } else {
             switch (outcome != null ? outcome : store.apply(kind, payload)) {
-              case Outcome.Failed failed ->
-                  completion.rejected(failed, ByteString.copyFrom(payload));
+              case Outcome.Failed failed -> completion.rejected(failed, () -> payload);
               case Outcome applied -> completion.done(completion.charge(applied));
             }
           }

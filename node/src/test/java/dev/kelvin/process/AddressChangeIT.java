@@ -52,7 +52,9 @@ class AddressChangeIT {
   void membersThatAllMovedAreToldTheNewAddresses() {
     var places = nodes.stream().map(_ -> Place.onLoopback()).toList();
     nodes.forEach(NodeProcess::close);
-    move(0, places.getFirst()).awaitOutput("with the new addresses of all in --join");
+    var alone = move(0, places.getFirst());
+    alone.awaitOutput("with the new addresses of all in --join");
+    alone.awaitOutput("asked at " + nodes.getLast().peerAddress() + ": no connection");
 
     var all =
         places.stream().map(p -> p.host() + ":" + p.peerPort()).collect(Collectors.joining(","));

@@ -63,6 +63,28 @@ class HangingWritesTest {
   }
 
   @Test
+  void aLeaderWhoseWritesAllLagByAnElectionTimeoutHandsOver() {
+    assertFalse(leadsAfterWrites(10, 0));
+  }
+
+  @Test
+  void aLeaderWhoseWritesLagLittleOrSeldomStays() {
+    assertTrue(leadsAfterWrites(3, 0));
+    assertTrue(leadsAfterWrites(20, 20));
+  }
+
+  private static boolean leadsAfterWrites(int lagTicks, int pauseTicks) {
+    Net net = Net.ledBy1(3);
+    for (int write = 0; net.raft(1).isLeader() && write < 30; write++) {
+      net.propose(1, "a" + write);
+      pass(net, 1, lagTicks);
+      net.settle();
+      net.pass(pauseTicks);
+    }
+    return net.raft(1).isLeader();
+  }
+
+  @Test
   void aCandidateWaitsForItsOwnBallot() {
     Net net = Net.ledBy1(3);
     net.drop =
