@@ -14,12 +14,12 @@ import java.util.stream.LongStream;
  * The proposals that other nodes have sent to this one. If it is the leader in their term, it
  * proposes them, otherwise it refuses them. Used only by the raft loop.
  *
- * <p>They share the memory of this node's own proposals until they are written. The senders give up
- * after a timeout and send new proposals, so without a limit the queue could grow forever.
+ * <p>They count as memory until the next batch follows them into the log. The senders give up after
+ * a timeout and send new proposals, so without a limit the queue could grow forever.
  */
 final class ForwardedProposals {
   private final Raft raft;
-  private final PendingProposals memory;
+  private final ProposalMemory.Share memory;
   private final Transport transport;
   private final SpaceAdmission admission;
   private final ArrayDeque<Forward> waiting = new ArrayDeque<>();
@@ -30,7 +30,7 @@ final class ForwardedProposals {
   private long proposedBytes;
 
   ForwardedProposals(
-      Raft raft, PendingProposals memory, Transport transport, SpaceAdmission admission) {
+      Raft raft, ProposalMemory.Share memory, Transport transport, SpaceAdmission admission) {
     this.raft = raft;
     this.memory = memory;
     this.transport = transport;
@@ -53,14 +53,12 @@ final class ForwardedProposals {
     }
   }
 
-  /** Proposes or refuses everything that waits. Called when the log has written the last batch. */
+  /** Proposes or refuses everything that waits. */
   void propose() {
     for (var forward = waiting.poll(); forward != null; forward = waiting.poll()) {
       propose(forward);
     }
-    if (proposedBytes > 0) {
-      memory.release(proposedBytes);
-    }
+    memory.add(-proposedBytes);
     proposedBytes = waitingBytes;
     waitingBytes = 0;
     waitingCommands = 0;

@@ -68,21 +68,20 @@ final class PendingProposals {
 
   private final AtomicReferenceArray<Pending> slots;
   private final int mask;
-  private final long maxBytes;
+  private final ProposalMemory.Share memory;
   private final AtomicLong next;
-  private final AtomicLong bytes = new AtomicLong();
 
   /**
    * @param incarnation as in {@link ReplicaConfig}. The numbers begin at a point that depends on
    *     it, because a leader's refusal can still name a request of an earlier process.
    */
-  PendingProposals(int capacity, long maxBytes, long incarnation) {
+  PendingProposals(int capacity, ProposalMemory.Share memory, long incarnation) {
     if (Integer.bitCount(capacity) != 1) {
       throw new IllegalArgumentException("capacity must be a power of two, not " + capacity);
     }
     this.slots = new AtomicReferenceArray<>(capacity);
     this.mask = capacity - 1;
-    this.maxBytes = maxBytes;
+    this.memory = memory;
     // The numbers stay above 0.
     next = new AtomicLong((incarnation >>> 2) + 1);
   }
@@ -95,33 +94,20 @@ final class PendingProposals {
       Executor executor,
       Completion completion,
       long deadline) {
-    if (!reserve(size)) {
+    if (!memory.reserve(size)) {
       return null;
     }
     for (long request = nextFree(); request != 0; request = nextFree()) {
       var pending =
           new Pending(request, encoder.encode(request), membership, executor, completion, deadline);
-      bytes.addAndGet(pending.command.length - size);
+      memory.add(pending.command.length - size);
       if (slots.compareAndSet((int) request & mask, null, pending)) {
         return pending;
       }
-      bytes.addAndGet(size - pending.command.length);
+      memory.add(size - pending.command.length);
     }
-    release(size);
+    memory.add(-size);
     return null;
-  }
-
-  /** Counts bytes towards the limit, also those of proposals that other members have forwarded. */
-  boolean reserve(int size) {
-    if (bytes.addAndGet(size) > maxBytes) {
-      release(size);
-      return false;
-    }
-    return true;
-  }
-
-  void release(long size) {
-    bytes.addAndGet(-size);
   }
 
   /**
@@ -167,7 +153,7 @@ final class PendingProposals {
         || !slots.compareAndSet(slot, pending, null)) {
       return null;
     }
-    release(pending.command.length);
+    memory.add(-pending.command.length);
     return pending;
   }
 

@@ -74,8 +74,8 @@ public final class RaftReplica implements Replica, Transport.Receiver {
             random,
             events);
     mailbox = new Mailbox(config.maxRequests(), config.maxReads());
-    requests =
-        new PendingProposals(config.maxRequests(), config.maxRequestBytes(), config.incarnation());
+    var memory = new ProposalMemory(config.maxRequestBytes());
+    requests = new PendingProposals(config.maxRequests(), memory.own, config.incarnation());
     meter = new ReplicaMeter(requests::count);
     reads = new Reads(config.maxReads(), random.nextLong(), meter);
     this.transport = transport;
@@ -115,7 +115,7 @@ public final class RaftReplica implements Replica, Transport.Receiver {
             raft,
             mailbox,
             proposer,
-            new ForwardedProposals(raft, requests, transport, admission),
+            new ForwardedProposals(raft, memory.forwarded, transport, admission),
             reads,
             logLoop,
             applyLoop,

@@ -30,9 +30,8 @@ public record ReplicaConfig(
   /** This number is so high that in production only the size of the log counts. */
   private static final long KEPT_ENTRIES = 10_000_000;
 
-  /** A quarter of the heap. The largest request must fit. */
   private static final long REQUEST_BYTES =
-      Math.clamp(Runtime.getRuntime().maxMemory() / 4, 16 << 20, 64 << 20);
+      Math.min(Runtime.getRuntime().maxMemory() / 4, 64 << 20);
 
   /** Limits for production. The request timeout is etcd's: 5 s plus two election timeouts. */
   public static ReplicaConfig defaults(long member, long incarnation, int electionTicks) {

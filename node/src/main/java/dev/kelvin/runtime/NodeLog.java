@@ -126,7 +126,7 @@ final class NodeLog {
 
       @Override
       public void overtaken() {
-        LOG.warn("this node leads and its disk is slower than those of the others: handing over");
+        LOG.warn("this node leads, but its disk does not keep up with the others: handing over");
       }
 
       @Override

@@ -69,13 +69,13 @@ class HangingWritesTest {
 
   @Test
   void aLeaderWhoseWritesLagLittleOrSeldomStays() {
-    assertTrue(leadsAfterWrites(3, 0));
+    assertTrue(leadsAfterWrites(5, 0));
     assertTrue(leadsAfterWrites(20, 20));
   }
 
   private static boolean leadsAfterWrites(int lagTicks, int pauseTicks) {
     Net net = Net.ledBy1(3);
-    for (int write = 0; net.raft(1).isLeader() && write < 30; write++) {
+    for (int write = 0; net.raft(1).isLeader() && write < 100; write++) {
       net.propose(1, "a" + write);
       pass(net, 1, lagTicks);
       net.settle();

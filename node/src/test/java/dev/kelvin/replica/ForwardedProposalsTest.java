@@ -18,9 +18,9 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A member with memory for one write. A forwarded one waits for its busy log. */
+/** A member with memory for four writes. Forwarded ones wait, because its log is busy. */
 class ForwardedProposalsTest implements Replica.Completion {
-  private static final byte[] WRITE = new byte[40 << 10];
+  private static final byte[] WRITE = new byte[15 << 10];
 
   private final SimulatedMember member = new SimulatedMember();
   private final List<Reason> refusals = new ArrayList<>();
@@ -39,7 +39,6 @@ class ForwardedProposalsTest implements Replica.Completion {
     replica.receive(
         new PeerMessage.Consensus(new AppendRequest(LEADER, 1, 1, 0, 0, 0, List.of(entry))));
     replica.raftStep();
-    forward();
   }
 
   @AfterEach
@@ -57,27 +56,43 @@ class ForwardedProposalsTest implements Replica.Completion {
     failures.add(failure);
   }
 
-  private void forward() {
-    replica.receive(new Forward(3, 1, 1, false, new long[] {1}, List.of(WRITE)));
-    replica.raftStep();
+  private void forward(int writes) {
+    for (int i = 0; i < writes; i++) {
+      replica.receive(new Forward(3, 1, 1, false, new long[] {i}, List.of(WRITE)));
+      replica.raftStep();
+    }
+  }
+
+  private void write(int writes) {
+    for (int i = 0; i < writes; i++) {
+      replica.propose(CommandKind.PUT, WRITE, Runnable::run, this);
+    }
   }
 
   @Test
-  void furtherWritesAreRefused() {
-    forward();
-    replica.propose(CommandKind.PUT, WRITE, Runnable::run, this);
+  void theyLeaveAQuarterToTheMembersOwnWrites() {
+    forward(5);
+    write(2);
     assertEquals(List.of(Reason.OVERLOADED), refusals);
     assertEquals(List.of(Failure.TOO_MANY_REQUESTS), failures);
   }
 
   @Test
-  void itsMemoryIsFreeAfterwards() {
+  void theMembersOwnWritesLeaveAQuarterToThem() {
+    write(5);
+    forward(2);
+    assertEquals(List.of(Reason.OVERLOADED), refusals);
+    assertEquals(List.of(Failure.TOO_MANY_REQUESTS), failures);
+  }
+
+  @Test
+  void theirMemoryIsFreeAfterwards() {
+    forward(4);
     replica.logStep();
     replica.raftStep();
     replica.tick();
     replica.raftStep();
-    replica.propose(CommandKind.PUT, WRITE, Runnable::run, this);
-    assertEquals(List.of(Reason.NOT_LEADER), refusals);
+    write(4);
     assertEquals(List.of(), failures);
   }
 }
