@@ -15,7 +15,7 @@ final class Leadership {
    */
   private static final int PATIENCE = 3;
 
-  /** A leader's write lags if the others have committed it an election timeout / this ago. */
+  /** A write lags from a fifth of an election timeout after the others have committed it. */
   private static final int TOLERANCE_DIVISOR = 5;
 
   private record Proposal(long lastIndex, long bytes) {}
