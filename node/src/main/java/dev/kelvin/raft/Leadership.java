@@ -10,14 +10,6 @@ import java.util.List;
  * due, once per batch of inputs.
  */
 final class Leadership {
-  /**
-   * Number of election timeouts at which {@link #lagTicks} makes a leader transfer its leadership.
-   */
-  private static final int PATIENCE = 3;
-
-  /** A write lags from a fifth of an election timeout after the others have committed it. */
-  private static final int TOLERANCE_DIVISOR = 5;
-
   private record Proposal(long lastIndex, long bytes) {}
 
   private final RaftConfig config;
@@ -25,6 +17,7 @@ final class Leadership {
   private final Outbox out;
   private final long term;
   private final RaftListener listener;
+  private final WriteLag lag;
 
   /**
    * Index of the first entry of this term. The leader does not commit an entry before it by
@@ -45,22 +38,6 @@ final class Leadership {
   private long transferTarget;
   private boolean timeoutNowSent;
   private boolean givenAway;
-
-  /**
-   * An index that is committed. {@code awaitedTicks} counts the ticks for which this leader's own
-   * log has not been durable up to it.
-   */
-  private long awaited;
-
-  private int awaitedTicks;
-
-  /**
-   * Grows with each tick in which a write lags, and shrinks with each other one. So many writes
-   * that lag a little count like one that lags long, but a disk that is sometimes the slowest does
-   * not.
-   */
-  private int lagTicks;
-
   private int heartbeatElapsed;
   private int electionElapsed;
   private boolean heartbeatDue = true;
@@ -79,6 +56,7 @@ final class Leadership {
     this.log = log;
     this.out = out;
     this.term = term;
+    this.lag = new WriteLag(config.electionTicks());
     this.pendingMembership = log.lastIndex();
     this.firstOwnIndex = log.lastIndex() + 1;
     this.membership = Membership.EMPTY;
@@ -192,15 +170,10 @@ final class Leadership {
    *     must then step down (dissertation, 6.2).
    */
   boolean tick() {
-    if (log.persistedIndex() >= awaited) {
-      awaited = log.commit();
-      awaitedTicks = 0;
+    lag.tick(log.persistedIndex(), log.commit());
+    if (lag.caughtUp()) {
       givenAway = false;
-    } else {
-      awaitedTicks++;
     }
-    boolean lags = awaitedTicks > config.electionTicks() / TOLERANCE_DIVISOR;
-    lagTicks = Math.max(0, lagTicks + (lags ? 1 : -1));
     if (++heartbeatElapsed >= config.heartbeatTicks()) {
       heartbeatElapsed = 0;
       heartbeatDue = true;
@@ -355,8 +328,7 @@ final class Leadership {
    * other member could be elected without its vote.
    */
   boolean overtaken(boolean writesHang) {
-    return log.commit() > log.persistedIndex()
-        && (writesHang || lagTicks >= PATIENCE * config.electionTicks());
+    return log.commit() > log.persistedIndex() && (writesHang || lag.excessive());
   }
 
   private void endTransfer() {
