@@ -130,7 +130,11 @@ enum ServerOption {
       "SIZE",
       "256MiB",
       "Largest size of the Raft log that is kept for members that lag."),
-  STORE_CACHE_SIZE("store-cache-size", "SIZE", "64MiB", "Memory for blocks read from the store."),
+  STORE_CACHE_SIZE(
+      "store-cache-size",
+      "SIZE",
+      "64MiB",
+      "Memory for blocks read from the store. Current values take as much again of the Java heap, but at most a quarter of it."),
   STORE_MEMTABLE_SIZE(
       "store-memtable-size", "SIZE", "64MiB", "Memory for data that the store has not flushed."),
   SNAPSHOT_RATE(
