@@ -14,12 +14,13 @@ import dev.kelvin.peer.PeerMeters;
 import dev.kelvin.peer.PeerService;
 import dev.kelvin.proto.peer.JoinRequest;
 import dev.kelvin.proto.peer.JoinResponse;
+import dev.kelvin.transport.BoundedServerChannel;
+import dev.kelvin.transport.FileDescriptors;
 import dev.kelvin.transport.PortTls;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -30,6 +31,9 @@ import java.util.concurrent.TimeUnit;
 
 /** The gRPC server of the peer port, to which other nodes connect. Clients use another port. */
 final class PeerServer implements AutoCloseable {
+  /** Members need only a few. But clients that were given the wrong port must not keep them out. */
+  private static final int MAX_CONNECTIONS = 4096;
+
   /** After {@link #close}, it discards what the ends of interrupted streams pass to it. */
   private final ScheduledExecutorService disk =
       new ScheduledThreadPoolExecutor(
@@ -74,7 +78,8 @@ final class PeerServer implements AutoCloseable {
         builder
             .bossEventLoopGroup(loops)
             .workerEventLoopGroup(loops)
-            .channelType(NioServerSocketChannel.class)
+            .channelFactory(
+                () -> new BoundedServerChannel(MAX_CONNECTIONS, FileDescriptors::takeForPeer))
             .protocolNegotiator(tls.before(DirectStreams.ofServer()))
             .directExecutor()
             .flowControlWindow(8 << 20)

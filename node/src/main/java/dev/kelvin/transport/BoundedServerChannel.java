@@ -46,7 +46,7 @@ public final class BoundedServerChannel extends NioServerSocketChannel {
       return count;
     }
     if (!room && full.due()) {
-      LOG.warnf("Refusing client connections beyond %d on port %d", most, localAddress().getPort());
+      LOG.warnf("Refusing connections beyond %d on port %d", most, localAddress().getPort());
     }
     refused.run();
     accepted.removeLast();

@@ -20,6 +20,9 @@ public final class FileDescriptors {
   /** For files and for the other members. */
   private static final int RESERVED = Math.min(1024, LIMIT / 4);
 
+  /** The part of the reserve that is for connections to the peer port. */
+  private static final Semaphore FREE_FOR_PEERS = new Semaphore(RESERVED / 4);
+
   /** The HTTP port has a share of its own, so that probes reach it when the others are full. */
   public static final int HTTP_CONNECTIONS = Math.min(2048, LIMIT / 8);
 
@@ -41,8 +44,7 @@ public final class FileDescriptors {
 
   /** Takes a descriptor until the connection of a client closes. Returns false if none is left. */
   public static boolean take(Channel client) {
-    if (FREE.tryAcquire()) {
-      client.closeFuture().addListener(closed -> FREE.release());
+    if (take(FREE, client)) {
       return true;
     }
     if (NONE_LEFT.due()) {
@@ -50,5 +52,18 @@ public final class FileDescriptors {
           "Refusing connections: this process may open only %d files; raise ulimit -n", LIMIT);
     }
     return false;
+  }
+
+  /** Like {@link #take(Channel)}, for the peer port. It has a share that clients cannot take. */
+  public static boolean takeForPeer(Channel peer) {
+    return take(FREE_FOR_PEERS, peer) || take(peer);
+  }
+
+  private static boolean take(Semaphore free, Channel connection) {
+    boolean taken = free.tryAcquire();
+    if (taken) {
+      connection.closeFuture().addListener(closed -> free.release());
+    }
+    return taken;
   }
 }

@@ -21,11 +21,12 @@ class FileDescriptorsIT {
   private static final Pattern CACHE_REFUSALS =
       Pattern.compile("kelvin_tcp_connections_total.door=\"cache\",outcome=\"refused\". [1-9]");
 
+  private final Place place = Place.onLoopback().startedBy(List.of("prlimit", "--nofile=" + LIMIT));
+
   @TempDir Path dir;
 
   @Test
   void idleConnectionsLeaveEnoughForTheLog() throws Exception {
-    var place = Place.onLoopback().startedBy(List.of("prlimit", "--nofile=" + LIMIT));
     var idle = new ArrayList<Socket>();
     try (var node = new NodeProcess(dir, "n1", place)) {
       int cachePort = FreePorts.take();
@@ -37,6 +38,7 @@ class FileDescriptorsIT {
           idle.add(new Socket(place.host(), place.clientPort()));
           idle.add(new Socket(place.host(), place.httpPort()));
           idle.add(new Socket(place.host(), cachePort));
+          idle.add(new Socket(place.host(), place.peerPort()));
         }
         node.awaitOutput("raise ulimit -n");
         node.awaitOutput("beyond %d on port %d".formatted(LIMIT / 8, place.httpPort()));
@@ -53,6 +55,25 @@ class FileDescriptorsIT {
       assertEquals("OK\n", KelvinCommand.of(node).ok("put", "key", "again"));
       var metrics = node.get("/metrics").body();
       assertTrue(CACHE_REFUSALS.matcher(metrics).find(), metrics);
+    }
+  }
+
+  @Test
+  void aMemberJoinsWhileClientsHaveAllThatTheyCanGet() throws Exception {
+    var idle = new ArrayList<Socket>();
+    try (var node = new NodeProcess(dir, "n1", place);
+        var joining = new NodeProcess(dir, "n2")) {
+      node.start("--bootstrap").awaitReady();
+      for (int i = 0; i < LIMIT; i++) {
+        idle.add(new Socket(place.host(), place.clientPort()));
+      }
+      node.awaitOutput("raise ulimit -n");
+      joining.start("--join", node.peerAddress()).awaitReady();
+      assertEquals("OK\n", KelvinCommand.of(joining).ok("put", "key", "joined"));
+    } finally {
+      for (var socket : idle) {
+        socket.close();
+      }
     }
   }
 }
