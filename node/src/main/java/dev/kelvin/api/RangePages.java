@@ -12,6 +12,7 @@ import dev.kelvin.store.Outcome;
 import dev.kelvin.store.Reader;
 import java.time.Duration;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 
 /**
@@ -36,23 +37,25 @@ public final class RangePages {
     void part(RangeResponse part, boolean last);
 
     /**
-     * Called before the first part if other clients may wait for memory that the range takes. The
-     * audience must end the range if its client receives nothing for this time.
+     * Called before the first part. The audience must end the range if its client receives nothing
+     * for this time, and the condition holds.
      */
-    void limitPause(Duration most);
+    void limitPause(Duration most, BooleanSupplier condition);
 
     /** Called if the range ends early, with the reason. No parts follow. */
     void end(ApiError error);
   }
-
-  /** A part ends when its keys and values reach this size, in bytes. */
-  private static final long PART_BYTES = 512 << 10;
 
   private final RequestHandler requests;
   private final RangeRequest request;
   private final LongFunction<ResponseHeader> header;
   private final Audience audience;
   private final Caller caller;
+  private final PartMemory memory;
+  private volatile boolean closed;
+
+  /** Size of the parts that the client has not received. */
+  private long unreadBytes;
 
   /** Revision of the store when the first part was read; 0 before. */
   private long begun;
@@ -77,6 +80,7 @@ public final class RangePages {
     this.header = header;
     this.audience = audience;
     from = request.getKey();
+    memory = requests.parts();
     caller = requests.access().ofStream(audience.caller());
   }
 
@@ -88,7 +92,14 @@ public final class RangePages {
     } else if (request.getSortTarget() != SortTarget.KEY && !request.getCountOnly()) {
       sorted = new SortedRangePages(header, audience);
       sorted.begin(requests, request);
-    } else if (request.getSerializable()) {
+    } else {
+      beginInKeyOrder();
+    }
+  }
+
+  private void beginInKeyOrder() {
+    audience.limitPause(memory.patience(), memory::exhausted);
+    if (request.getSerializable()) {
       next();
     } else {
       requests.barrier(
@@ -107,22 +118,33 @@ public final class RangePages {
     var refusal = requests.access().refusal(request, caller);
     if (refusal != null) {
       audience.end(refusal);
-      return;
+    } else if (!memory.reserve(request.getSerializedSize(), () -> closed, this::readInPool)) {
+      audience.end(ApiError.TOO_MANY_REQUESTS);
     }
+  }
+
+  /** Any thread. */
+  private void readInPool() {
     var part =
         new InnerExchange<>(
-            audience.executor(), caller, RangeResponse.class, this::answered, audience::end);
+            audience.executor(), caller, RangeResponse.class, this::answered, this::fail);
     // The response also counts the keys beyond the limit.
     var effort = request.getCountOnly() || request.getLimit() > 0 ? Effort.LONG : Effort.SHORT;
-    if (begun > 0) {
-      requests.store().resume(effort, part, this::read);
-    } else {
-      requests.store().inPool(effort, part, this::read);
+    requests.store().resume(effort, part, this::read);
+  }
+
+  /** Called when the client has received all parts, except for at most this number of bytes. */
+  public void receivedExcept(long bytes) {
+    if (bytes < unreadBytes) {
+      memory.giveBack(unreadBytes - bytes);
+      unreadBytes = bytes;
     }
   }
 
   /** Ends the range. The audience gets no more parts. */
   public void close() {
+    closed = true;
+    receivedExcept(0);
     if (sorted != null) {
       sorted.close();
     }
@@ -140,7 +162,7 @@ public final class RangePages {
     if (request.getLimit() > 0) {
       part.setLimit(request.getLimit() - sent);
     }
-    var outcome = reader.page(part.build(), PART_BYTES);
+    var outcome = reader.page(part.build(), memory.partBytes());
     return outcome instanceof Outcome.Done(RangeResponse page) && cut(page)
         ? withRest(reader, part, page)
         : outcome;
@@ -170,10 +192,19 @@ public final class RangePages {
     return page.getKvs(page.getKvsCount() - 1).getKey();
   }
 
+  private void fail(ApiError error) {
+    memory.settle(0);
+    audience.end(error);
+  }
+
   private void answered(RangeResponse page) {
+    if (closed) {
+      memory.settle(0);
+      return;
+    }
     var refusal = requests.access().refusal(request, caller);
     if (refusal != null) {
-      audience.end(refusal);
+      fail(refusal);
       return;
     }
     if (begun == 0) {
@@ -190,6 +221,9 @@ public final class RangePages {
     } else {
       from = next(page);
     }
-    audience.part(part.build(), last);
+    var built = part.build();
+    unreadBytes += built.getSerializedSize();
+    memory.settle(built.getSerializedSize());
+    audience.part(built, last);
   }
 }

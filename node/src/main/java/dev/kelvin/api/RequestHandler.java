@@ -42,6 +42,7 @@ public final class RequestHandler {
   private final Proposals proposals;
   private final SpaceQuota quota;
   private final RangeReads ranges;
+  private final PartMemory parts;
   private final Access access;
   private final RequestMemory reads;
   private final RequestMemory writes;
@@ -65,6 +66,7 @@ public final class RequestHandler {
     quota = new SpaceQuota(node, limits.quotaBytes(), System::nanoTime);
     proposals = new Proposals(node, access, quota);
     ranges = new RangeReads(node, pool, answers, limits.maxRequestBytes());
+    parts = new PartMemory(answers, limits.maxRequestBytes());
   }
 
   /** The limits for requests of clients. */
@@ -80,6 +82,10 @@ public final class RequestHandler {
   /** For requests that were admitted already. */
   StoreReads store() {
     return store;
+  }
+
+  PartMemory parts() {
+    return parts;
   }
 
   /**

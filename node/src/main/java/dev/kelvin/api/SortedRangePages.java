@@ -85,7 +85,7 @@ final class SortedRangePages {
       if (closed) {
         read.close();
       } else {
-        audience.limitPause(read.patience());
+        audience.limitPause(read.patience(), () -> true);
         next();
       }
     }

@@ -23,6 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -62,7 +63,7 @@ class RangePagesTest implements RangePages.Audience {
   }
 
   @Override
-  public void limitPause(Duration most) {
+  public void limitPause(Duration most, BooleanSupplier condition) {
     // The test decides when the client reads.
   }
 

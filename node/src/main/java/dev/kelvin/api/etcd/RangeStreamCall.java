@@ -10,6 +10,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 /**
  * One stream of {@code etcdserverpb.KV.RangeStream}. A part is read when the one before it was
@@ -20,7 +21,7 @@ final class RangeStreamCall extends ServerStreamCall implements RangePages.Audie
   private final ResponseEncoder answers;
   private RangePages parts;
 
-  /** Ends the call if the client receives nothing; null if it may pause. */
+  /** Ends the call if the client receives nothing; null until the range sets a limit. */
   private StalledClientTimeout patience;
 
   /** Whether the next part can be asked for. */
@@ -67,8 +68,8 @@ final class RangeStreamCall extends ServerStreamCall implements RangePages.Audie
   }
 
   @Override
-  public void limitPause(Duration most) {
-    patience = wire.watch(most, () -> outbox.held() > 0);
+  public void limitPause(Duration most, BooleanSupplier condition) {
+    patience = wire.watch(most, () -> outbox.held() > 0 && condition.getAsBoolean());
   }
 
   @Override
@@ -82,6 +83,9 @@ final class RangeStreamCall extends ServerStreamCall implements RangePages.Audie
 
   @Override
   public void drained() {
+    if (parts != null) {
+      parts.receivedExcept(outbox.held());
+    }
     if (due && !stopped && outbox.empty()) {
       due = false;
       parts.next();

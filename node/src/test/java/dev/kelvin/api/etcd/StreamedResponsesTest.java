@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Streams;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
@@ -21,6 +22,7 @@ import dev.kelvin.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
+import dev.kelvin.proto.etcdserverpb.RangeStreamResponse;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.ResponseOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
@@ -49,9 +51,12 @@ import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -382,6 +387,50 @@ class StreamedResponsesTest {
     var sorted = all().toBuilder().setSortTarget(RangeRequest.SortTarget.MOD).build();
     begin(KVGrpc.getRangeStreamMethod(), sorted);
     assertEquals(KEYS, stub().range(all()).getKvsCount());
+  }
+
+  @Test
+  void aStreamWaitsForTheMemoryOfUnreadOnes() throws Exception {
+    var idle = begin(KVGrpc.getRangeStreamMethod(), all());
+    var waiting = new FutureTask<>(this::streamedKeys);
+    Thread.startVirtualThread(waiting);
+    assertThrows(TimeoutException.class, () -> waiting.get(1, TimeUnit.SECONDS));
+    assertEquals(KEYS, stub().range(all()).getKvsCount());
+    idle.cancel("as the test wants it", null);
+    assertEquals(KEYS, waiting.get());
+  }
+
+  @Test
+  void aStreamMayPauseUnlessOthersWait() throws Exception {
+    close();
+    open(Duration.ofMillis(500));
+    var paused = stub().rangeStream(all());
+    int keys = paused.next().getRangeResponse().getKvsCount();
+    Thread.sleep(1500);
+    assertEquals(KEYS, keys + keys(paused));
+
+    begin(KVGrpc.getRangeStreamMethod(), all());
+    assertEquals(KEYS, streamedKeys());
+  }
+
+  @Test
+  void streamsThatFailGiveTheirMemoryBack() {
+    var future = all().toBuilder().setRevision(Long.MAX_VALUE).build();
+    for (int i = 0; i < 5; i++) {
+      var refusal = assertThrows(StatusRuntimeException.class, stub().rangeStream(future)::next);
+      assertEquals(Status.Code.OUT_OF_RANGE, refusal.getStatus().getCode());
+    }
+  }
+
+  private int streamedKeys() {
+    return keys(
+        KVGrpc.newBlockingStub(channel())
+            .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+            .rangeStream(all()));
+  }
+
+  private static int keys(Iterator<RangeStreamResponse> parts) {
+    return Streams.stream(parts).mapToInt(part -> part.getRangeResponse().getKvsCount()).sum();
   }
 
   /** Number of responses with single keys that fit into the reserve and then into the budget. */
