@@ -16,10 +16,19 @@ final class LargeProposals {
   /** No further proposal is released while this many bytes have no outcome. */
   private static final long WINDOW_BYTES = 4 << 20;
 
-  /** After this time, a proposal no longer holds up others. It may have been lost. */
-  private static final int LOST_TICKS = 100;
+  /**
+   * If nothing has happened for this time, one more proposal is released, because the others may
+   * have been lost. More than one would swamp a cluster that is only slow.
+   */
+  private static final int PROBE_TICKS = 100;
 
-  private record Released(long request, int bytes, long tick) {}
+  /**
+   * A proposal is not released with less time than this left. Under overload, all would otherwise
+   * be carried out just after their clients were told of a timeout.
+   */
+  private static final int NEEDED_TICKS = 200;
+
+  private record Released(long request, int bytes) {}
 
   private final PendingProposals requests;
   private final ArrayDeque<Pending> waiting = new ArrayDeque<>();
@@ -27,6 +36,9 @@ final class LargeProposals {
 
   /** The tick of the last call of {@link #expire}. */
   private long now;
+
+  /** The tick at which a proposal was last released or had an outcome. */
+  private long progressTick;
 
   LargeProposals(PendingProposals requests) {
     this.requests = requests;
@@ -43,14 +55,20 @@ final class LargeProposals {
 
   /** Whether {@link #release} has something to do. */
   boolean due() {
-    return anyWaits() && bytesOnTheWay() < WINDOW_BYTES;
+    if (!anyWaits()) {
+      return false;
+    }
+    forgetAnswered();
+    return released.stream().mapToLong(Released::bytes).sum() < WINDOW_BYTES
+        || now - progressTick >= PROBE_TICKS;
   }
 
-  private long bytesOnTheWay() {
-    return released.stream()
-        .filter(sent -> requests.contains(sent.request))
-        .mapToLong(Released::bytes)
-        .sum();
+  /** Outcomes come in order. So a proposal was lost if a later one has its outcome first. */
+  private void forgetAnswered() {
+    while (released.stream().anyMatch(sent -> !requests.contains(sent.request))) {
+      released.remove();
+      progressTick = now;
+    }
   }
 
   /** Passes on the proposals for which there is room, in order. */
@@ -58,20 +76,19 @@ final class LargeProposals {
     while (due()) {
       var next = waiting.remove();
       if (requests.contains(next.request)) {
-        released.removeIf(sent -> !requests.contains(sent.request));
-        released.add(new Released(next.request, next.command.length, now));
+        released.add(new Released(next.request, next.command.length));
+        progressTick = now;
         receiver.accept(next);
       }
     }
   }
 
   /**
-   * @param late gets the waiting proposals whose deadline has passed
+   * @param late gets the waiting proposals whose deadline is too near
    */
   void expire(long tick, Consumer<Pending> late) {
     now = tick;
-    released.removeIf(sent -> now - sent.tick >= LOST_TICKS);
-    waiting.stream().filter(pending -> pending.deadline <= now).forEach(late);
+    waiting.stream().filter(pending -> pending.deadline <= now + NEEDED_TICKS).forEach(late);
     waiting.removeIf(pending -> !requests.contains(pending.request));
   }
 }

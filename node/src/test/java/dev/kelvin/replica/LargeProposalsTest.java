@@ -73,6 +73,16 @@ class LargeProposalsTest implements Replica.Completion {
     replica.raftStep();
   }
 
+  private void apply(int index, byte[] command) {
+    var entries = List.of(new Entry(index, 1, EntryKind.COMMAND, command));
+    long previousTerm = index == 1 ? 0 : 1;
+    var append = new AppendRequest(LEADER, 1, 1, index - 1, previousTerm, index, entries);
+    replica.receive(new PeerMessage.Consensus(append));
+    while (replica.raftStep() || replica.logStep() || replica.applyStep()) {
+      continue;
+    }
+  }
+
   private void pass(int ticks) {
     for (int i = 0; i < ticks; i++) {
       replica.tick();
@@ -109,7 +119,21 @@ class LargeProposalsTest implements Replica.Completion {
     pass(90);
     assertEquals(4, forwarded.size());
     pass(10);
-    assertEquals(8, forwarded.size());
+    assertEquals(5, forwarded.size());
+    apply(1, forwarded.getLast());
+    assertEquals(9, forwarded.size());
+  }
+
+  @Test
+  void aSlowClusterCarriesOutOnlyThoseWhoseClientsStillWait() {
+    int applied = 0;
+    while (applied < forwarded.size()) {
+      pass(40);
+      apply(applied + 1, forwarded.get(applied));
+      applied++;
+    }
+    assertEquals(applied, answers);
+    assertEquals(Collections.nCopies(50 - applied, Failure.TOO_MANY_REQUESTS), failures);
   }
 
   @Test
