@@ -17,8 +17,8 @@ final class LargeProposals {
   private static final long WINDOW_BYTES = 4 << 20;
 
   /**
-   * If nothing has happened for this time, one more proposal is released, because the others may
-   * have been lost. More than one would swamp a cluster that is only slow.
+   * If nothing has happened for this time, one more proposal is released as a probe, because the
+   * others may have been lost. More than one would swamp a cluster that is only slow.
    */
   private static final int PROBE_TICKS = 100;
 
@@ -28,7 +28,7 @@ final class LargeProposals {
    */
   private static final int NEEDED_TICKS = 200;
 
-  private record Released(long request, int bytes) {}
+  private record Released(long request, int bytes, boolean probe) {}
 
   private final PendingProposals requests;
   private final ArrayDeque<Pending> waiting = new ArrayDeque<>();
@@ -59,14 +59,21 @@ final class LargeProposals {
       return false;
     }
     forgetAnswered();
-    return released.stream().mapToLong(Released::bytes).sum() < WINDOW_BYTES
-        || now - progressTick >= PROBE_TICKS;
+    return !windowFull() || now - progressTick >= PROBE_TICKS;
   }
 
-  /** Outcomes come in order. So a proposal was lost if a later one has its outcome first. */
+  private boolean windowFull() {
+    return released.stream().mapToLong(Released::bytes).sum() >= WINDOW_BYTES;
+  }
+
+  /** If a probe has its outcome before earlier proposals, those count as lost. */
   private void forgetAnswered() {
-    while (released.stream().anyMatch(sent -> !requests.contains(sent.request))) {
+    int before = released.size();
+    while (released.stream().anyMatch(sent -> sent.probe && !requests.contains(sent.request))) {
       released.remove();
+    }
+    released.removeIf(sent -> !requests.contains(sent.request));
+    if (released.size() < before) {
       progressTick = now;
     }
   }
@@ -76,7 +83,7 @@ final class LargeProposals {
     while (due()) {
       var next = waiting.remove();
       if (requests.contains(next.request)) {
-        released.add(new Released(next.request, next.command.length));
+        released.add(new Released(next.request, next.command.length, windowFull()));
         progressTick = now;
         receiver.accept(next);
       }

@@ -28,11 +28,13 @@ class LargeProposalsTest implements Replica.Completion {
   private final SimulatedMember follower = new SimulatedMember();
   private final List<byte[]> forwarded = new ArrayList<>();
   private final List<Failure> failures = new ArrayList<>();
+  private long lastRequest;
   private final RaftReplica replica =
       follower.replica(
           message -> {
             if (message instanceof Forward forward) {
               forwarded.addAll(forward.commands());
+              lastRequest = forward.requests()[0];
             }
           });
   private int answers;
@@ -111,6 +113,16 @@ class LargeProposalsTest implements Replica.Completion {
     assertEquals(1, answers);
     assertTrue(woken.get(), "without waiting for a tick");
     replica.raftStep();
+    assertEquals(5, forwarded.size());
+  }
+
+  @Test
+  void aRefusalMakesRoomOnlyForOne() {
+    var requests = new long[] {lastRequest};
+    replica.receive(
+        new PeerMessage.ForwardRefused(LEADER, 1, 1, PeerMessage.Reason.OVERLOADED, requests));
+    pass(1);
+    assertEquals(List.of(Failure.TOO_MANY_REQUESTS), failures);
     assertEquals(5, forwarded.size());
   }
 
