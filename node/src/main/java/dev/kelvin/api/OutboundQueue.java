@@ -99,11 +99,6 @@ public abstract class OutboundQueue<M> {
     return stuck;
   }
 
-  /** Whether all messages were sent. */
-  public final synchronized boolean empty() {
-    return messages.isEmpty();
-  }
-
   /** Ends the stream after all messages were sent. Only the first call counts. */
   protected final synchronized void end(Runnable action) {
     if (end == null) {

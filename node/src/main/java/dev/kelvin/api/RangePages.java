@@ -54,7 +54,7 @@ public final class RangePages {
   private final PartMemory memory;
   private volatile boolean closed;
 
-  /** Size of the parts that the client has not received. */
+  /** Size of the part that the client has not received. */
   private long unreadBytes;
 
   /** Revision of the store when the first part was read; 0 before. */
@@ -109,12 +109,13 @@ public final class RangePages {
     }
   }
 
-  /** Asks for the next part. */
+  /** Asks for the next part, after the client has received the last one. */
   public void next() {
     if (sorted != null) {
       sorted.next();
       return;
     }
+    giveBackPart();
     var refusal = requests.access().refusal(request, caller);
     if (refusal != null) {
       audience.end(refusal);
@@ -133,18 +134,15 @@ public final class RangePages {
     requests.store().resume(effort, part, this::read);
   }
 
-  /** Called when the client has received all parts, except for at most this number of bytes. */
-  public void receivedExcept(long bytes) {
-    if (bytes < unreadBytes) {
-      memory.giveBack(unreadBytes - bytes);
-      unreadBytes = bytes;
-    }
+  private void giveBackPart() {
+    memory.giveBack(unreadBytes);
+    unreadBytes = 0;
   }
 
   /** Ends the range. The audience gets no more parts. */
   public void close() {
     closed = true;
-    receivedExcept(0);
+    giveBackPart();
     if (sorted != null) {
       sorted.close();
     }
@@ -222,8 +220,8 @@ public final class RangePages {
       from = next(page);
     }
     var built = part.build();
-    unreadBytes += built.getSerializedSize();
-    memory.settle(built.getSerializedSize());
+    unreadBytes = built.getSerializedSize();
+    memory.settle(unreadBytes);
     audience.part(built, last);
   }
 }

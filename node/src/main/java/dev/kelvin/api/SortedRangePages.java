@@ -5,6 +5,7 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
+import java.time.Duration;
 import java.util.function.LongFunction;
 
 /**
@@ -17,6 +18,9 @@ final class SortedRangePages {
   private final RangePages.Audience audience;
   private StreamedResponse response;
   private volatile boolean closed;
+
+  /** Gives back the memory of a short response; null if none is held. */
+  private Runnable giveBack;
 
   SortedRangePages(LongFunction<ResponseHeader> header, RangePages.Audience audience) {
     this.header = header;
@@ -56,6 +60,10 @@ final class SortedRangePages {
     if (response != null) {
       response.close();
     }
+    if (giveBack != null) {
+      giveBack.run();
+      giveBack = null;
+    }
   }
 
   /** Reads the range. A long response comes in pieces. */
@@ -72,6 +80,16 @@ final class SortedRangePages {
     @Override
     public boolean gone() {
       return closed;
+    }
+
+    @Override
+    public void whenLeft(Duration patience, Runnable action) {
+      if (closed) {
+        action.run();
+      } else {
+        giveBack = action;
+        audience.limitPause(patience, () -> true);
+      }
     }
 
     @Override

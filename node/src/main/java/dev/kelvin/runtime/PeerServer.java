@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The gRPC server of the peer port, to which other nodes connect. Clients use another port. */
 final class PeerServer implements AutoCloseable {
-  /** Members need only a few. But clients that were given the wrong port must not keep them out. */
+  /** Far more than members need, so that some clients with the wrong port do not keep them out. */
   private static final int MAX_CONNECTIONS = 4096;
 
   /** After {@link #close}, it discards what the ends of interrupted streams pass to it. */

@@ -83,10 +83,7 @@ final class RangeStreamCall extends ServerStreamCall implements RangePages.Audie
 
   @Override
   public void drained() {
-    if (parts != null) {
-      parts.receivedExcept(outbox.held());
-    }
-    if (due && !stopped && outbox.empty()) {
+    if (due && !stopped && outbox.held() == 0) {
       due = false;
       parts.next();
     }

@@ -391,6 +391,7 @@ class StreamedResponsesTest {
 
   @Test
   void aStreamWaitsForTheMemoryOfUnreadOnes() throws Exception {
+    begin(KVGrpc.getRangeStreamMethod(), all());
     var idle = begin(KVGrpc.getRangeStreamMethod(), all());
     var waiting = new FutureTask<>(this::streamedKeys);
     Thread.startVirtualThread(waiting);
@@ -398,6 +399,17 @@ class StreamedResponsesTest {
     assertEquals(KEYS, stub().range(all()).getKvsCount());
     idle.cancel("as the test wants it", null);
     assertEquals(KEYS, waiting.get());
+  }
+
+  @Test
+  void aShortSortedStreamTakesMemoryLikeARange() throws Exception {
+    var some =
+        all().toBuilder().setRangeEnd(key(70)).setSortTarget(RangeRequest.SortTarget.MOD).build();
+    var idle = begin(KVGrpc.getRangeStreamMethod(), some);
+    var waiting = KVGrpc.newFutureStub(channel()).range(some);
+    assertThrows(TimeoutException.class, () -> waiting.get(1, TimeUnit.SECONDS));
+    idle.cancel("as the test wants it", null);
+    assertEquals(70, waiting.get(PATIENCE_SECONDS, TimeUnit.SECONDS).getCount());
   }
 
   @Test
@@ -409,6 +421,7 @@ class StreamedResponsesTest {
     Thread.sleep(1500);
     assertEquals(KEYS, keys + keys(paused));
 
+    begin(KVGrpc.getRangeStreamMethod(), all());
     begin(KVGrpc.getRangeStreamMethod(), all());
     assertEquals(KEYS, streamedKeys());
   }
