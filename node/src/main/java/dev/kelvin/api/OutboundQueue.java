@@ -14,15 +14,14 @@ public abstract class OutboundQueue<M> {
   /** From this size on, {@link #offer} refuses messages. */
   private static final int MAX_BYTES = 1 << 20;
 
-  /** From this number on, the queue is {@link #crowded}. */
-  private static final int MAX_MESSAGES = 1024;
-
   private final Executor executor;
   private final ArrayDeque<M> messages = new ArrayDeque<>();
   private long bytes;
 
-  /** Size of the message that was sent last, until the client is ready for more. */
+  /** Size of the messages that were sent, until they are {@link #written}. */
   private long unreadBytes;
+
+  private long addedBytes;
 
   /** Number of messages sent: in total, and at the last call of {@link #stuck}. */
   private long sent;
@@ -43,11 +42,14 @@ public abstract class OutboundQueue<M> {
     this.executor = executor;
   }
 
-  /** Returns the size of a message in bytes. */
+  /** Returns the bytes of memory that a message takes. */
   protected abstract long size(M message);
 
   /** Whether the client is ready for a message. Called with the lock held. */
   protected abstract boolean writable();
+
+  /** Whether the messages that were sent have left the node. Called with the lock held. */
+  protected abstract boolean written();
 
   /** Sends a message. Like the methods below, it is called on the event loop. */
   protected abstract void send(M message);
@@ -74,14 +76,16 @@ public abstract class OutboundQueue<M> {
   public final synchronized void add(M message) {
     if (end == null) {
       messages.add(message);
-      bytes += size(message);
+      long size = size(message);
+      bytes += size;
+      addedBytes += size;
       flush();
     }
   }
 
-  /** Whether many messages wait for the client. */
-  public final synchronized boolean crowded() {
-    return bytes >= MAX_BYTES || messages.size() >= MAX_MESSAGES;
+  /** Returns the size of all messages since the stream began. */
+  public final synchronized long added() {
+    return addedBytes;
   }
 
   /** Returns how many bytes the client has not read yet. */
@@ -135,12 +139,12 @@ public abstract class OutboundQueue<M> {
       Runnable last;
       boolean room;
       synchronized (this) {
-        boolean writable = !ended && writable();
-        message = writable ? messages.poll() : null;
-        unreadBytes = writable ? 0 : unreadBytes;
+        message = !ended && writable() ? messages.poll() : null;
+        unreadBytes = written() ? 0 : unreadBytes;
         if (message != null) {
-          unreadBytes = size(message);
-          bytes -= unreadBytes;
+          long size = size(message);
+          unreadBytes += size;
+          bytes -= size;
           sent++;
         }
         last = !ended && messages.isEmpty() && message == null ? end : null;

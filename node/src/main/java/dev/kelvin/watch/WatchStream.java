@@ -14,8 +14,6 @@ public final class WatchStream implements AutoCloseable {
   private static final String EMPTY_RANGE = "mvcc: watcher range is empty";
   private static final String DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream";
 
-  private static final int MAX_WAITING = 1024;
-
   /** Below every revision. */
   private static final long NOTHING = -1;
 
@@ -197,13 +195,10 @@ public final class WatchStream implements AutoCloseable {
     watches.roomAgain();
   }
 
-  /**
-   * Returns whether so many responses wait for the last part of a revision that the client's next
-   * requests should wait, too.
-   */
-  public boolean crowded() {
+  /** Returns how many responses wait for the last part of a revision. */
+  public int waitingAnswers() {
     synchronized (watches.lock) {
-      return waiting.size() >= MAX_WAITING;
+      return waiting.size();
     }
   }
 

@@ -5,6 +5,7 @@ import dev.kelvin.api.LeaseRequests;
 import dev.kelvin.api.Limits;
 import dev.kelvin.api.LockRequests;
 import dev.kelvin.api.LockWaiters;
+import dev.kelvin.api.MemoryBudget;
 import dev.kelvin.api.RequestHandler;
 import dev.kelvin.proto.etcdserverpb.AuthGrpc;
 import dev.kelvin.proto.etcdserverpb.ClusterGrpc;
@@ -62,6 +63,9 @@ public final class EtcdServer implements AutoCloseable {
 
   /** {@link UploadMemory} can take the heap's size divided by this number. */
   private static final int SHARE_FOR_UPLOADS = 4;
+
+  /** For all {@link RequestWindow}s. Less than the renewals that can wait in a node would take. */
+  private static final long WINDOW_BYTES = Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 32);
 
   private static final Duration UPLOAD_PATIENCE = Duration.ofSeconds(20);
 
@@ -154,14 +158,23 @@ public final class EtcdServer implements AutoCloseable {
             snapshot.streams(),
             answers,
             eventLoops));
+    var unread = new MemoryBudget(WINDOW_BYTES);
     var watch =
         new WatchService(
-            node, requests, answers, eventLoops, streams, maxMessageBytes(), open, acceptor);
+            node,
+            requests,
+            answers,
+            eventLoops,
+            streams,
+            maxMessageBytes(),
+            unread,
+            open,
+            acceptor);
     definitions.add(
         RawService.bind(
             WatchGrpc.getServiceDescriptor(), Map.of(), watch.streams(), answers, eventLoops));
     var leaseRequests = new LeaseRequests(node, requests, streams.electionTimeout());
-    var lease = new LeaseService(node, requests, leaseRequests, answers, eventLoops, open);
+    var lease = new LeaseService(node, requests, leaseRequests, answers, eventLoops, unread, open);
     definitions.add(
         RawService.bind(
             LeaseGrpc.getServiceDescriptor(),

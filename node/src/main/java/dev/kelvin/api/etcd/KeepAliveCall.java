@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kelvin.api.Access;
 import dev.kelvin.api.InnerExchange;
 import dev.kelvin.api.LeaseRequests;
+import dev.kelvin.api.MemoryBudget;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.lease.LeaseQuery;
 import dev.kelvin.lease.LeaseTimes;
@@ -22,19 +23,13 @@ import java.util.concurrent.TimeUnit;
 final class KeepAliveCall extends ServerCall.Listener<byte[]>
     implements SendQueue.Owner, OpenStreams.Stream {
   /**
-   * The most renewals in progress, besides those of the current check. The client has to wait with
-   * further ones.
-   */
-  private static final int MAX_UNDER_WAY = 1024;
-
-  /**
    * A client that renews after such a pause has a timer, and does not wait for the answer. Its
    * renewal may wait for those of other clients, because each call to the leader costs much more
    * than a renewal in it.
    */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  private final ServerCall<byte[], byte[]> call;
+  private final RequestWindow window;
   private final Executor executor;
   private final Node node;
   private final LeaseRequests leases;
@@ -45,8 +40,8 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
   /** The leases that wait for the next check of the client's rights. */
   private final List<Long> unchecked = new ArrayList<>();
 
-  /** Whether a check is in progress, or has failed. */
-  private boolean checking;
+  /** Renewals in the check that is in progress, or has failed. */
+  private int checking;
 
   private Caller caller;
   private Runnable closed;
@@ -60,18 +55,18 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
   /** Time of the last answer, on the scale of {@link System#nanoTime}; at first, of the start. */
   private long answeredNanos = System.nanoTime();
 
-  private boolean pausing;
   private boolean halfClosed;
 
   KeepAliveCall(
       ServerCall<byte[], byte[]> call,
+      MemoryBudget unreadMemory,
       Executor executor,
       Node node,
       LeaseRequests leases,
       Access access,
       Caller caller,
       ResponseEncoder answers) {
-    this.call = call;
+    window = new RequestWindow(call, unreadMemory);
     this.executor = executor;
     this.node = node;
     this.leases = leases;
@@ -88,7 +83,7 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
    */
   void begin(Runnable whenClosed) {
     closed = whenClosed;
-    call.request(1);
+    window.next(0);
   }
 
   @Override
@@ -100,8 +95,7 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
       return;
     }
     check();
-    pausing = true;
-    goOn();
+    window.next(openRequests());
   }
 
   /**
@@ -109,7 +103,7 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
    * so the next one takes all leases that have arrived meanwhile.
    */
   private void check() {
-    if (checking || unchecked.isEmpty()) {
+    if (checking > 0 || unchecked.isEmpty()) {
       return;
     }
     var batch = List.copyOf(unchecked);
@@ -118,7 +112,7 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
       renew(batch);
       return;
     }
-    checking = true;
+    checking = batch.size();
     caller = access.ofStream(caller);
     leases.checkRenewals(
         batch,
@@ -126,7 +120,7 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
         allowed -> {
           renew(allowed);
           if (allowed.size() == batch.size()) {
-            checking = false;
+            checking = 0;
             check();
           }
         });
@@ -162,7 +156,7 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
         new LeaseTimes.Answer() {
           @Override
           public void done(LeaseQuery.Times known) {
-            outbox.add(response.setTTL(known.seconds()).build());
+            outbox.answer(response.setTTL(known.seconds()).build());
             answered();
           }
 
@@ -178,26 +172,18 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
     underWay--;
     answeredNanos = System.nanoTime();
     endIfDone();
-    goOn();
   }
 
   private void endIfDone() {
     if (underWay == 0 && denial != null) {
       outbox.end(Statuses.of(denial));
-    } else if (underWay == 0 && halfClosed && !checking) {
+    } else if (underWay == 0 && halfClosed && checking == 0) {
       outbox.end(Status.OK);
     }
   }
 
-  /**
-   * Asks for the next request, unless too many renewals are in progress or too many responses
-   * unread.
-   */
-  private void goOn() {
-    if (pausing && underWay + unchecked.size() < MAX_UNDER_WAY && !outbox.crowded()) {
-      pausing = false;
-      call.request(1);
-    }
+  private int openRequests() {
+    return unchecked.size() + checking + underWay + outbox.unreadAnswers();
   }
 
   @Override
@@ -208,22 +194,23 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
 
   @Override
   public void onCancel() {
-    closed.run();
+    onComplete();
   }
 
   @Override
   public void onComplete() {
+    window.close();
     closed.run();
   }
 
   @Override
   public void room() {
-    // Never called, because the queue refuses none of these responses. MAX_UNDER_WAY limits them.
+    // Never called, because the queue refuses none of these responses. The window limits them.
   }
 
   @Override
   public void drained() {
-    goOn();
+    window.update(openRequests());
   }
 
   /** Ends the stream without waiting for unsent responses. */

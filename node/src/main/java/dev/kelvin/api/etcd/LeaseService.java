@@ -1,6 +1,7 @@
 package dev.kelvin.api.etcd;
 
 import dev.kelvin.api.LeaseRequests;
+import dev.kelvin.api.MemoryBudget;
 import dev.kelvin.api.RequestHandler;
 import dev.kelvin.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseLeasesRequest;
@@ -20,6 +21,7 @@ final class LeaseService {
   private final ResponseEncoder answers;
   private final EventLoops eventLoops;
   private final OpenStreams open;
+  private final MemoryBudget unreadMemory;
 
   LeaseService(
       Node node,
@@ -27,6 +29,7 @@ final class LeaseService {
       LeaseRequests leases,
       ResponseEncoder answers,
       EventLoops eventLoops,
+      MemoryBudget unreadMemory,
       OpenStreams open) {
     this.node = node;
     this.requests = requests;
@@ -34,6 +37,7 @@ final class LeaseService {
     this.answers = answers;
     this.eventLoops = eventLoops;
     this.open = open;
+    this.unreadMemory = unreadMemory;
   }
 
   Map<String, Call.Method> methods() {
@@ -62,6 +66,7 @@ final class LeaseService {
     var opened =
         new KeepAliveCall(
             call,
+            unreadMemory,
             eventLoops.current(),
             node,
             leases,

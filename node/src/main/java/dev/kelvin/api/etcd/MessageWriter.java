@@ -15,38 +15,46 @@ import java.util.concurrent.Executor;
  * into one buffer. grpc-java would take a buffer, a command and a promise for each of them, which
  * costs more than the response itself. It still writes the headers and the trailers.
  *
+ * <p>Only one buffer is written at a time. Netty keeps several objects for each, so many short ones
+ * would take far more memory than their bytes while a client does not read.
+ *
  * <p>Confined to the event loop of the connection.
  */
 final class MessageWriter {
-  /** With so many unwritten bytes, the stream takes no further response. */
-  private static final int MAX_UNWRITTEN_BYTES = 32 << 10;
+  /** With so many bytes, a batch takes no further response. */
+  private static final int BATCH_BYTES = 32 << 10;
 
   private final ServerCall<byte[], byte[]> call;
   private final GrpcStream wire;
   private final Executor loop;
-  private final Runnable whenReady;
+  private final Runnable whenIdle;
   private List<StreamMessage> batch = new ArrayList<>();
   private int batchBytes;
 
-  /** Bytes in the batch, and those that wait for the connection or for the client's window. */
-  private long unwrittenBytes;
+  /** Whether a buffer waits for the connection or for the client's window. */
+  private boolean writing;
 
   private boolean started;
 
   /**
-   * @param whenReady called when {@link #ready} becomes true again
+   * @param whenIdle called when {@link #idle} becomes true again
    */
   MessageWriter(
-      ServerCall<byte[], byte[]> call, GrpcStream wire, Executor loop, Runnable whenReady) {
+      ServerCall<byte[], byte[]> call, GrpcStream wire, Executor loop, Runnable whenIdle) {
     this.call = call;
     this.wire = wire;
     this.loop = loop;
-    this.whenReady = whenReady;
+    this.whenIdle = whenIdle;
   }
 
   /** Whether the client has read enough for another response. */
   boolean ready() {
-    return unwrittenBytes < MAX_UNWRITTEN_BYTES && !call.isCancelled();
+    return !writing && batchBytes < BATCH_BYTES && !call.isCancelled();
+  }
+
+  /** Whether all responses were written. */
+  boolean idle() {
+    return !writing && batch.isEmpty();
   }
 
   void add(StreamMessage response) {
@@ -55,10 +63,8 @@ final class MessageWriter {
       // As in etcd, the headers are sent with the first response.
       call.sendHeaders(new Metadata());
     }
-    int bytes = GrpcFraming.PREFIX_BYTES + response.size();
     batch.add(response);
-    batchBytes += bytes;
-    unwrittenBytes += bytes;
+    batchBytes += GrpcFraming.PREFIX_BYTES + response.size();
     if (batch.size() == 1) {
       loop.execute(this::write);
     }
@@ -83,27 +89,21 @@ final class MessageWriter {
     int bytes = batchBytes;
     batch = new ArrayList<>();
     batchBytes = 0;
+    writing = true;
     try {
       wire.write(encode(responses, bytes), responses.size())
           .addListener(
               written -> {
                 // A write fails only if the stream is over.
                 if (written.isSuccess()) {
-                  written(bytes);
+                  writing = false;
+                  whenIdle.run();
                 }
               });
     } catch (RuntimeException | OutOfMemoryError e) {
       // The client must not get later responses without these.
       wire.breakOff(Http2Error.REFUSED_STREAM);
       throw e;
-    }
-  }
-
-  private void written(int bytes) {
-    boolean waited = !ready();
-    unwrittenBytes -= bytes;
-    if (waited && ready()) {
-      whenReady.run();
     }
   }
 

@@ -25,9 +25,6 @@ final class ObserveCall extends ServerStreamCall implements ElectionObserver.Aud
   /** In the order of the reports. */
   private final ArrayDeque<Waiting> whenRead = new ArrayDeque<>();
 
-  /** Bytes of all reports. Guarded by the lock of the outbox. */
-  private long reported;
-
   private ElectionObserver observation;
 
   /** Ends the call if actions wait and the client receives nothing; null before the first. */
@@ -83,7 +80,6 @@ final class ObserveCall extends ServerStreamCall implements ElectionObserver.Aud
         return false;
       }
       news.subList(1, news.size()).forEach(outbox::add);
-      news.forEach(report -> reported += report.getSerializedSize());
       return true;
     }
   }
@@ -111,9 +107,7 @@ final class ObserveCall extends ServerStreamCall implements ElectionObserver.Aud
       action.run();
       return;
     }
-    synchronized (outbox) {
-      whenRead.add(new Waiting(reported, action));
-    }
+    whenRead.add(new Waiting(outbox.added(), action));
     // This leads to a call of drained() even if there was no report, for example because the leader
     // has resigned.
     outbox.flush();
@@ -137,7 +131,7 @@ final class ObserveCall extends ServerStreamCall implements ElectionObserver.Aud
     }
     long read;
     synchronized (outbox) {
-      read = reported - outbox.held();
+      read = outbox.added() - outbox.held();
     }
     runDue(read);
   }

@@ -6,6 +6,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.netty.handler.codec.http2.Http2Error;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** The responses that the client of a gRPC stream has not read yet. */
 final class SendQueue extends OutboundQueue<StreamMessage> {
@@ -23,6 +24,11 @@ final class SendQueue extends OutboundQueue<StreamMessage> {
   private final GrpcStream wire = GrpcStream.current();
   private final MessageWriter writer;
 
+  private final AtomicInteger unreadAnswers = new AtomicInteger();
+
+  /** Those of them that the writer has. Used only on the event loop. */
+  private int sentAnswers;
+
   /** Bytes sent at the last call of {@link #endIfStuck}. Used only on the event loop. */
   private long wireBefore = Long.MIN_VALUE;
 
@@ -30,17 +36,34 @@ final class SendQueue extends OutboundQueue<StreamMessage> {
     super(executor);
     this.executor = executor;
     this.owner = owner;
-    writer = new MessageWriter(call, wire, executor, this::flush);
+    writer = new MessageWriter(call, wire, executor, this::idle);
+  }
+
+  private void idle() {
+    unreadAnswers.addAndGet(-sentAnswers);
+    sentAnswers = 0;
+    flush();
+  }
+
+  /** As {@link #add(Object)}, for a response that counts in {@link #unreadAnswers}. */
+  void answer(MessageLite response) {
+    unreadAnswers.incrementAndGet();
+    add(new StreamMessage.Unencoded(response, true));
+  }
+
+  /** Returns how many responses of {@link #answer} the client has not read yet. */
+  int unreadAnswers() {
+    return unreadAnswers.get();
   }
 
   /** As {@link #add(Object)}. */
   void add(MessageLite response) {
-    add(new StreamMessage.Unencoded(response));
+    add(new StreamMessage.Unencoded(response, false));
   }
 
   /** As {@link #offer(Object)}. */
   boolean offer(MessageLite response) {
-    return offer(new StreamMessage.Unencoded(response));
+    return offer(new StreamMessage.Unencoded(response, false));
   }
 
   /** Ends the call after all responses were sent. Only the first call counts. */
@@ -74,7 +97,7 @@ final class SendQueue extends OutboundQueue<StreamMessage> {
 
   @Override
   protected long size(StreamMessage response) {
-    return response.size();
+    return response.size() + response.overheadBytes();
   }
 
   @Override
@@ -83,7 +106,15 @@ final class SendQueue extends OutboundQueue<StreamMessage> {
   }
 
   @Override
+  protected boolean written() {
+    return writer.idle();
+  }
+
+  @Override
   protected void send(StreamMessage response) {
+    if (response instanceof StreamMessage.Unencoded unencoded && unencoded.answer()) {
+      sentAnswers++;
+    }
     writer.add(response);
   }
 

@@ -11,11 +11,25 @@ interface StreamMessage {
   /** Returns the number of bytes that {@link #writeTo} writes. */
   int size();
 
+  /** Returns the approximate size of its objects, without the bytes that {@link #size} counts. */
+  int overheadBytes();
+
   /** Appends the response to a direct buffer that has room for it. */
   void writeTo(ByteBuf buffer);
 
-  /** A response that is encoded only when it is written. */
-  record Unencoded(MessageLite message) implements StreamMessage {
+  /**
+   * A response that is encoded only when it is written.
+   *
+   * @param answer whether it counts in {@link SendQueue#unreadAnswers}
+   */
+  record Unencoded(MessageLite message, boolean answer) implements StreamMessage {
+    static final int OVERHEAD_BYTES = 256;
+
+    @Override
+    public int overheadBytes() {
+      return OVERHEAD_BYTES;
+    }
+
     @Override
     public int size() {
       return message.getSerializedSize();

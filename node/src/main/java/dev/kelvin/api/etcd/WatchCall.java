@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kelvin.api.Access;
 import dev.kelvin.api.InnerExchange;
+import dev.kelvin.api.MemoryBudget;
 import dev.kelvin.api.RequestHandler;
 import dev.kelvin.auth.AuthState;
 import dev.kelvin.error.ApiError;
@@ -29,7 +30,7 @@ final class WatchCall extends ServerCall.Listener<byte[]>
   /** etcd's watch ID in responses that belong to no watch. */
   private static final long NO_WATCH = -1;
 
-  private final ServerCall<byte[], byte[]> call;
+  private final RequestWindow window;
   private final Executor executor;
   private final RequestHandler requests;
   private final Access access;
@@ -39,7 +40,6 @@ final class WatchCall extends ServerCall.Listener<byte[]>
   private final int fragmentBytes;
   private WatchStream stream;
   private Runnable closed;
-  private boolean pausing;
   private Caller caller;
 
   /** Users and roles when the rights for all watches were last checked. */
@@ -50,13 +50,14 @@ final class WatchCall extends ServerCall.Listener<byte[]>
    */
   WatchCall(
       ServerCall<byte[], byte[]> call,
+      MemoryBudget unreadMemory,
       Executor executor,
       RequestHandler requests,
       Caller caller,
       ResponseEncoder answers,
       WatchEncoder encoder,
       int fragmentBytes) {
-    this.call = call;
+    window = new RequestWindow(call, unreadMemory);
     this.executor = executor;
     this.requests = requests;
     this.caller = caller;
@@ -76,7 +77,7 @@ final class WatchCall extends ServerCall.Listener<byte[]>
   void begin(WatchStream opened, Runnable whenClosed) {
     stream = opened;
     closed = whenClosed;
-    call.request(1);
+    next();
   }
 
   @Override
@@ -103,12 +104,7 @@ final class WatchCall extends ServerCall.Listener<byte[]>
   }
 
   private void next() {
-    if (crowded()) {
-      // The client must read its responses before it sends more requests.
-      pausing = true;
-    } else {
-      call.request(1);
-    }
+    window.next(openRequests());
   }
 
   private void create(WatchCreateRequest request) {
@@ -199,20 +195,19 @@ final class WatchCall extends ServerCall.Listener<byte[]>
   @Override
   public void onComplete() {
     stream.close();
+    window.close();
     closed.run();
   }
 
   @Override
   public void drained() {
     stream.taken();
-    if (pausing && !crowded()) {
-      pausing = false;
-      call.request(1);
-    }
+    window.update(openRequests());
   }
 
-  private boolean crowded() {
-    return outbox.crowded() || stream.crowded();
+  /** Events do not count, so that a client that falls behind can still cancel its watches. */
+  private int openRequests() {
+    return outbox.unreadAnswers() + stream.waitingAnswers();
   }
 
   /** Sends progress notifications for the watches that want them. */
@@ -243,12 +238,12 @@ final class WatchCall extends ServerCall.Listener<byte[]>
 
   @Override
   public void created(long watch, long revision) {
-    outbox.add(answer(watch, revision).setCreated(true).build());
+    outbox.answer(answer(watch, revision).setCreated(true).build());
   }
 
   @Override
   public void refused(long revision, String reason) {
-    outbox.add(
+    outbox.answer(
         answer(NO_WATCH, revision)
             .setCreated(true)
             .setCanceled(true)
@@ -272,23 +267,23 @@ final class WatchCall extends ServerCall.Listener<byte[]>
 
   @Override
   public void progress(long watch, long revision) {
-    outbox.add(answer(watch, revision).build());
+    outbox.answer(answer(watch, revision).build());
   }
 
   @Override
   public void canceled(long watch, long revision) {
-    outbox.add(answer(watch, revision).setCanceled(true).build());
+    outbox.answer(answer(watch, revision).setCanceled(true).build());
   }
 
   @Override
   public void withdrawn(long watch, long revision, String reason) {
-    outbox.add(answer(watch, revision).setCanceled(true).setCancelReason(reason).build());
+    outbox.answer(answer(watch, revision).setCanceled(true).setCancelReason(reason).build());
   }
 
   @Override
   public void compacted(long watch, long revision, long compacted) {
     // As in etcd, this response has no current revision. The client goes on from the compacted one.
-    outbox.add(answer(watch, 0).setCanceled(true).setCompactRevision(compacted).build());
+    outbox.answer(answer(watch, 0).setCanceled(true).setCompactRevision(compacted).build());
   }
 
   @Override

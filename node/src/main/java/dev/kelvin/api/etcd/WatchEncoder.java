@@ -20,6 +20,11 @@ final class WatchEncoder {
   /** Protobuf allows the fields of a message in any order, so the ID comes last. */
   private record Response(byte[] shared, long watch) implements StreamMessage {
     @Override
+    public int overheadBytes() {
+      return 48;
+    }
+
+    @Override
     public int size() {
       return shared.length + 1 + CodedOutputStream.computeInt64SizeNoTag(watch);
     }

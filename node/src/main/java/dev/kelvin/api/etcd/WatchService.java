@@ -1,5 +1,6 @@
 package dev.kelvin.api.etcd;
 
+import dev.kelvin.api.MemoryBudget;
 import dev.kelvin.api.RequestHandler;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.runtime.Node;
@@ -24,6 +25,7 @@ final class WatchService {
   private final int answerBytes;
   private final ScheduledExecutorService timer;
   private final OpenStreams open;
+  private final MemoryBudget unreadMemory;
 
   /**
    * @param answerBytes size of the largest response for a client that accepts fragments
@@ -35,6 +37,7 @@ final class WatchService {
       EventLoops eventLoops,
       StreamSettings settings,
       int answerBytes,
+      MemoryBudget unreadMemory,
       OpenStreams open,
       ScheduledExecutorService timer) {
     this.node = node;
@@ -45,6 +48,7 @@ final class WatchService {
     this.settings = settings;
     this.answerBytes = answerBytes;
     this.open = open;
+    this.unreadMemory = unreadMemory;
     this.timer = timer;
   }
 
@@ -64,6 +68,7 @@ final class WatchService {
     var opened =
         new WatchCall(
             call,
+            unreadMemory,
             eventLoops.current(),
             requests,
             Callers.current(headers),

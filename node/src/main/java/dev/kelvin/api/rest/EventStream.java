@@ -39,6 +39,9 @@ final class EventStream extends OutboundQueue<EventStream.Item> implements Watch
   /** Bytes after which the event loop serves its other connections. */
   private static final int TURN_BYTES = 64 << 10;
 
+  /** Approximate size of the objects of an event, without its key and value. */
+  private static final int EVENT_OVERHEAD_BYTES = 200;
+
   /** An element of the queue: text, or changes that are encoded only when they are sent. */
   sealed interface Item {
     record Text(String text) implements Item {}
@@ -194,12 +197,19 @@ final class EventStream extends OutboundQueue<EventStream.Item> implements Watch
 
   @Override
   protected long size(Item item) {
-    return item instanceof Item.Changes changes ? changes.bytes : 0;
+    return item instanceof Item.Changes(var events, int bytes, _, _)
+        ? bytes + (long) events.size() * EVENT_OVERHEAD_BYTES
+        : 0;
   }
 
   @Override
   protected boolean writable() {
     return turnBytes < TURN_BYTES && open() && !response.writeQueueFull();
+  }
+
+  @Override
+  protected boolean written() {
+    return writable();
   }
 
   @Override

@@ -117,7 +117,7 @@ class SendQueueTest extends DirectCallsFixture implements SendQueue.Owner {
       client.readData(65_535);
       client.ping();
       // The second response has begun, and counts until it is read.
-      assertEquals(3L * response(1, 50_000).getSerializedSize(), queue.held());
+      assertEquals(3 * queue.added() / 4, queue.held());
     }
   }
 
@@ -130,6 +130,11 @@ class SendQueueTest extends DirectCallsFixture implements SendQueue.Owner {
                 @Override
                 public int size() {
                   return 1;
+                }
+
+                @Override
+                public int overheadBytes() {
+                  return 0;
                 }
 
                 @Override

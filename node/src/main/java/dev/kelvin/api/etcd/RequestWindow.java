@@ -1,0 +1,60 @@
+package dev.kelvin.api.etcd;
+
+import dev.kelvin.api.MemoryBudget;
+import io.grpc.ServerCall;
+
+/**
+ * Decides when a stream receives its next request. A request is open until the client has read the
+ * answer. Each stream can have a few open requests. Further ones take memory from a budget for all
+ * streams, so clients that do not read can slow the others down, but not stop them.
+ *
+ * <p>Confined to the event loop of the connection.
+ */
+final class RequestWindow {
+  private static final int FREE_REQUESTS = 16;
+  private static final int MAX_REQUESTS = 2048;
+
+  private final ServerCall<?, ?> call;
+  private final MemoryBudget memory;
+  private long takenBytes;
+  private boolean due;
+  private boolean closed;
+
+  RequestWindow(ServerCall<?, ?> call, MemoryBudget memory) {
+    this.call = call;
+    this.memory = memory;
+  }
+
+  /** Receives one more request, as soon as there is room for it. */
+  void next(int openRequests) {
+    due = true;
+    update(openRequests);
+  }
+
+  /** Must be called when there may be fewer open requests than before. */
+  void update(int openRequests) {
+    if (closed) {
+      return;
+    }
+    long bytes =
+        (long) Math.max(0, openRequests + 1 - FREE_REQUESTS)
+            * StreamMessage.Unencoded.OVERHEAD_BYTES;
+    if (bytes < takenBytes) {
+      memory.giveBack(takenBytes - bytes);
+      takenBytes = bytes;
+    }
+    if (due
+        && openRequests < MAX_REQUESTS
+        && (bytes == takenBytes || memory.take(bytes - takenBytes))) {
+      takenBytes = bytes;
+      due = false;
+      call.request(1);
+    }
+  }
+
+  void close() {
+    closed = true;
+    memory.giveBack(takenBytes);
+    takenBytes = 0;
+  }
+}
