@@ -16,6 +16,11 @@ public record Limits(int maxRequestBytes, int maxTxnOps, long quotaBytes) {
     }
   }
 
+  /** The most memory that the Java heap of this node can have. */
+  long heapBytes() {
+    return Runtime.getRuntime().maxMemory();
+  }
+
   /** Limits without a quota. */
   public Limits(int maxRequestBytes, int maxTxnOps) {
     this(maxRequestBytes, maxTxnOps, 0);

@@ -468,7 +468,7 @@ public final class RequestHandler {
     if (error == null) {
       error = fault;
     }
-    return error == null && payload.length > limits.maxRequestBytes() ? ApiError.TOO_LARGE : error;
+    return error == null ? WriteCost.of(payload).refusal(limits) : error;
   }
 
   /** As {@link #linearizable}, for a request that was admitted already, whoever makes it. */

@@ -4,9 +4,7 @@ import com.google.protobuf.MessageLite;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
-import dev.kelvin.store.Outcome;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -15,7 +13,7 @@ import java.util.function.Consumer;
  */
 final class RequestMemory {
   /** Approximate size of the objects for a compare or an operation, and for its response. */
-  private static final int PART_BYTES = 256;
+  static final int PART_BYTES = 256;
 
   /** A request of up to this size takes nothing from the budget. */
   private static final int FREE_BYTES = 1024;
@@ -61,49 +59,9 @@ final class RequestMemory {
     if (bytes <= FREE_BYTES) {
       action.accept(exchange);
     } else if (budget.take(bytes)) {
-      action.accept(new Held(exchange, budget, new AtomicLong(bytes)));
+      action.accept(new HoldingExchange(exchange, () -> budget.giveBack(bytes)));
     } else {
       exchange.refuse(ApiError.TOO_MANY_REQUESTS);
-    }
-  }
-
-  private record Held(Exchange exchange, MemoryBudget budget, AtomicLong bytes)
-      implements ForwardingExchange {
-    private void giveBack() {
-      budget.giveBack(bytes.getAndSet(0));
-    }
-
-    /** A queue that finds the client gone drops the request without an answer. */
-    @Override
-    public boolean gone() {
-      boolean gone = exchange.gone();
-      if (gone) {
-        giveBack();
-      }
-      return gone;
-    }
-
-    @Override
-    public void done(Outcome outcome) {
-      giveBack();
-      exchange.done(outcome);
-    }
-
-    @Override
-    public void done(StreamedResponse answer) {
-      giveBack();
-      exchange.done(answer);
-    }
-
-    @Override
-    public void refuse(ApiError error) {
-      giveBack();
-      exchange.refuse(error);
-    }
-
-    @Override
-    public boolean takesPieces() {
-      return exchange.takesPieces();
     }
   }
 }

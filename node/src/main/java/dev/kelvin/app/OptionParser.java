@@ -309,7 +309,8 @@ final class OptionParser {
           case "GiB" -> GIB;
           default -> throw new IllegalArgumentException(problem + " (units: B, KiB, MiB, GiB)");
         };
-    return exact(match.group(1), unit, problem);
+    // 8.2GiB is no whole number of bytes, but its meaning is clear.
+    return multiply(match.group(1), unit, unit > 1, problem);
   }
 
   static Duration duration(String text) {
@@ -326,7 +327,7 @@ final class OptionParser {
           case "h" -> 3_600_000;
           default -> throw new IllegalArgumentException(problem + " (units: ms, s, m, h)");
         };
-    return Duration.ofMillis(exact(match.group(1), millis, problem));
+    return Duration.ofMillis(multiply(match.group(1), millis, false, problem));
   }
 
   /** Parses a duration with several units, such as {@code 1h30m}; empty if the text is none. */
@@ -341,14 +342,14 @@ final class OptionParser {
    * Multiplies a decimal number by a unit. BigDecimal is not used, because its tables of powers
    * would add 20 ms to every start.
    */
-  private static long exact(String number, long unit, String problem) {
+  private static long multiply(String number, long unit, boolean roundDown, String problem) {
     int point = number.indexOf('.');
     int decimals = point < 0 ? 0 : number.length() - point - 1;
     var parts =
         new BigInteger(number.replace(".", ""))
             .multiply(BigInteger.valueOf(unit))
             .divideAndRemainder(BigInteger.TEN.pow(decimals));
-    if (parts[1].signum() != 0 || parts[0].bitLength() >= Long.SIZE) {
+    if ((parts[1].signum() != 0 && !roundDown) || parts[0].bitLength() >= Long.SIZE) {
       throw new IllegalArgumentException(problem);
     }
     return parts[0].longValue();

@@ -55,11 +55,15 @@ final class LargeProposals {
 
   /** Whether {@link #release} has something to do. */
   boolean due() {
-    if (!anyWaits()) {
-      return false;
-    }
-    forgetAnswered();
+    return anyWaits() && (hasRoom() || released.stream().anyMatch(this::answered));
+  }
+
+  private boolean hasRoom() {
     return !windowFull() || now - progressTick >= PROBE_TICKS;
+  }
+
+  private boolean answered(Released sent) {
+    return !requests.contains(sent.request);
   }
 
   private boolean windowFull() {
@@ -69,10 +73,10 @@ final class LargeProposals {
   /** If a probe has its outcome before earlier proposals, those count as lost. */
   private void forgetAnswered() {
     int before = released.size();
-    while (released.stream().anyMatch(sent -> sent.probe && !requests.contains(sent.request))) {
+    while (released.stream().anyMatch(sent -> sent.probe && answered(sent))) {
       released.remove();
     }
-    released.removeIf(sent -> !requests.contains(sent.request));
+    released.removeIf(this::answered);
     if (released.size() < before) {
       progressTick = now;
     }
@@ -80,7 +84,10 @@ final class LargeProposals {
 
   /** Passes on the proposals for which there is room, in order. */
   void release(Consumer<Pending> receiver) {
-    while (due()) {
+    if (anyWaits()) {
+      forgetAnswered();
+    }
+    while (anyWaits() && hasRoom()) {
       var next = waiting.remove();
       if (requests.contains(next.request)) {
         released.add(new Released(next.request, next.command.length, windowFull()));

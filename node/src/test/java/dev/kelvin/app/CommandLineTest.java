@@ -329,8 +329,8 @@ class CommandLineTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0.25MiB, 262144", "1.0000KiB, 1024", "2048.00, 2048"})
-  void aSizeMayHaveDecimalsIfItIsWhole(String text, int bytes) {
+  @CsvSource({"0.25MiB, 262144", "1.0000KiB, 1024", "2048.00, 2048", "1.1KiB, 1126"})
+  void aSizeMayHaveDecimals(String text, int bytes) {
     assertEquals(bytes, server("--max-request-bytes", text).limits().maxRequestBytes());
   }
 

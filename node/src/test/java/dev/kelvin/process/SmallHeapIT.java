@@ -1,22 +1,46 @@
 package dev.kelvin.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.checker.process.Place;
+import dev.kelvin.proto.etcdserverpb.LeaseGrpc;
+import dev.kelvin.proto.etcdserverpb.LeaseKeepAliveRequest;
+import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
+import dev.kelvin.proto.etcdserverpb.RequestOp;
+import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import dev.kelvin.proto.etcdserverpb.WatchCreateRequest;
+import dev.kelvin.proto.etcdserverpb.WatchGrpc;
+import dev.kelvin.proto.etcdserverpb.WatchRequest;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node with the smallest heap that the operator gives. */
 class SmallHeapIT {
+  private static final ByteString KEY = ByteString.copyFromUtf8("k");
+  private static final PutRequest PUT = PutRequest.newBuilder().setKey(KEY).build();
+
   @TempDir Path dir;
 
   private NodeProcess node() {
@@ -63,6 +87,84 @@ class SmallHeapIT {
         for (var count : counts) {
           assertEquals(keys, count.get());
         }
+      }
+    }
+  }
+
+  /** Opens streams that send a request several times, and read nothing. */
+  private static <R, A> void stall(
+      Channel channel, MethodDescriptor<R, A> method, int streams, R request, int times) {
+    for (int i = 0; i < streams; i++) {
+      var call = channel.newCall(method, CallOptions.DEFAULT);
+      call.start(new ClientCall.Listener<>() {}, new Metadata());
+      Collections.nCopies(times, request).forEach(call::sendMessage);
+    }
+  }
+
+  @Test
+  void servesWhileManyClientsDoNotReadShortResponses() throws Exception {
+    try (var node = node()) {
+      node.start("--bootstrap").awaitReady();
+      var stalled =
+          NettyChannelBuilder.forTarget(node.clientAddress())
+              .usePlaintext()
+              .flowControlWindow(1)
+              .build();
+      try {
+        var create = WatchCreateRequest.newBuilder().setKey(KEY);
+        var watch = WatchRequest.newBuilder().setCreateRequest(create).build();
+        stall(stalled, WatchGrpc.getWatchMethod(), 800, watch, 1);
+        var renewal = LeaseKeepAliveRequest.getDefaultInstance();
+        stall(stalled, LeaseGrpc.getLeaseKeepAliveMethod(), 200, renewal, 2000);
+        for (int i = 0; i < 600; i++) {
+          node.kv().put(PUT);
+        }
+        try (var client = new KeepAliveClient(node.clientAddress(), false)) {
+          IntStream.rangeClosed(1, 1000).forEach(client::renew);
+          for (int lease = 1; lease <= 1000; lease++) {
+            assertEquals(lease, client.answers.poll(30, TimeUnit.SECONDS).getID());
+          }
+        }
+      } finally {
+        stalled.shutdownNow();
+      }
+    }
+  }
+
+  private static TxnRequest puts(int count) {
+    var txn = TxnRequest.newBuilder();
+    for (int i = 0; i < count; i++) {
+      txn.addSuccessBuilder().getRequestPutBuilder().setKey(ByteString.copyFromUtf8("k" + i));
+    }
+    return txn.build();
+  }
+
+  @Test
+  void refusesATransactionThatItCouldNotApply() throws Exception {
+    try (var node = node()) {
+      node.start("--bootstrap", "--max-txn-ops", "1000000", "--max-request-bytes", "4MiB")
+          .awaitReady();
+      var tooMany = puts(200_000);
+      var refusal = assertThrows(StatusRuntimeException.class, () -> node.kv().txn(tooMany));
+      assertEquals(Status.Code.INVALID_ARGUMENT, refusal.getStatus().getCode());
+      assertTrue(refusal.getMessage().contains("needs a Java heap of 2"), refusal.getMessage());
+      var applied = node.kv().withDeadlineAfter(30, TimeUnit.SECONDS).txn(puts(30_000));
+      assertEquals(2, applied.getHeader().getRevision());
+    }
+  }
+
+  @Test
+  void carriesOutManyLargeTransactionsInTurn() throws Exception {
+    try (var node = node();
+        var clients = Executors.newVirtualThreadPerTaskExecutor()) {
+      node.start("--bootstrap", "--max-txn-ops", "10000").awaitReady();
+      var get = RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(KEY));
+      var txn =
+          TxnRequest.newBuilder().addAllSuccess(Collections.nCopies(10_000, get.build())).build();
+      var kv = node.kv().withDeadlineAfter(2, TimeUnit.MINUTES);
+      Callable<Integer> client = () -> kv.txn(txn).getResponsesCount();
+      for (var responses : clients.invokeAll(Collections.nCopies(80, client))) {
+        assertEquals(10_000, responses.get());
       }
     }
   }

@@ -66,7 +66,7 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
       Access access,
       Caller caller,
       ResponseEncoder answers) {
-    window = new RequestWindow(call, unreadMemory);
+    window = new RequestWindow(() -> call.request(1), unreadMemory);
     this.executor = executor;
     this.node = node;
     this.leases = leases;

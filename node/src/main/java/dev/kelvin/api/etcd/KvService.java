@@ -3,9 +3,12 @@ package dev.kelvin.api.etcd;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.kelvin.api.Exchange;
+import dev.kelvin.api.LargeTransactions;
 import dev.kelvin.api.RequestHandler;
 import dev.kelvin.proto.etcdserverpb.CompactionRequest;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kelvin.proto.etcdserverpb.KVGrpc;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
@@ -19,7 +22,10 @@ import java.util.Map;
  * is still parsed completely before, because every member must be able to parse what is in the log.
  */
 final class KvService {
+  private static final String TXN = KVGrpc.getTxnMethod().getFullMethodName();
+
   private final RequestHandler requests;
+  private final LargeTransactions transactions;
   private final ResponseEncoder answers;
   private final EventLoops eventLoops;
   private final OpenStreams open;
@@ -27,6 +33,7 @@ final class KvService {
   KvService(
       RequestHandler requests, ResponseEncoder answers, EventLoops eventLoops, OpenStreams open) {
     this.requests = requests;
+    transactions = new LargeTransactions(requests.limits());
     this.answers = answers;
     this.eventLoops = eventLoops;
     this.open = open;
@@ -41,9 +48,13 @@ final class KvService {
         "DeleteRange",
         (in, call) -> requests.delete(DeleteRangeRequest.parseFrom(in), in, call),
         "Txn",
-        (in, call) -> requests.txn(parse(TxnRequest.parser(), in), in, call),
+        (in, call) -> transactions.admit(in, call, held -> Call.handle(this::txn, TXN, in, held)),
         "Compact",
         (in, call) -> requests.compact(CompactionRequest.parseFrom(in), in, call));
+  }
+
+  private void txn(byte[] request, Exchange exchange) throws InvalidProtocolBufferException {
+    requests.txn(parse(TxnRequest.parser(), request), request, exchange);
   }
 
   /** Keys and values are views of the request's bytes, so that a large value is not held twice. */

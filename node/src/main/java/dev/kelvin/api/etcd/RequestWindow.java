@@ -1,7 +1,6 @@
 package dev.kelvin.api.etcd;
 
 import dev.kelvin.api.MemoryBudget;
-import io.grpc.ServerCall;
 
 /**
  * Decides when a stream receives its next request. A request is open until the client has read the
@@ -14,14 +13,17 @@ final class RequestWindow {
   private static final int FREE_REQUESTS = 16;
   private static final int MAX_REQUESTS = 2048;
 
-  private final ServerCall<?, ?> call;
+  private final Runnable receive;
   private final MemoryBudget memory;
   private long takenBytes;
   private boolean due;
   private boolean closed;
 
-  RequestWindow(ServerCall<?, ?> call, MemoryBudget memory) {
-    this.call = call;
+  /**
+   * @param receive asks for one request
+   */
+  RequestWindow(Runnable receive, MemoryBudget memory) {
+    this.receive = receive;
     this.memory = memory;
   }
 
@@ -48,7 +50,7 @@ final class RequestWindow {
         && (bytes == takenBytes || memory.take(bytes - takenBytes))) {
       takenBytes = bytes;
       due = false;
-      call.request(1);
+      receive.run();
     }
   }
 

@@ -57,7 +57,7 @@ final class WatchCall extends ServerCall.Listener<byte[]>
       ResponseEncoder answers,
       WatchEncoder encoder,
       int fragmentBytes) {
-    window = new RequestWindow(call, unreadMemory);
+    window = new RequestWindow(() -> call.request(1), unreadMemory);
     this.executor = executor;
     this.requests = requests;
     this.caller = caller;
