@@ -2,6 +2,10 @@ package dev.kelvin.api;
 
 import dev.kelvin.error.ApiError;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -18,11 +22,20 @@ public final class LargeTransactions {
   private static final int MAX_WAITING_BYTES = 16 << 10;
 
   private final Limits limits;
+  private final Duration patience;
   private final ResponseMemory memory;
 
   public LargeTransactions(Limits limits) {
+    this(limits, limits.heapBytes() / 4, Duration.ofSeconds(20));
+  }
+
+  /**
+   * @param patience how long a transaction may wait
+   */
+  LargeTransactions(Limits limits, long memoryBytes, Duration patience) {
     this.limits = limits;
-    memory = new ResponseMemory(limits.heapBytes() / 4);
+    this.patience = patience;
+    memory = new ResponseMemory(memoryBytes);
   }
 
   /**
@@ -56,9 +69,33 @@ public final class LargeTransactions {
     }
     long bytes = Math.min(cost.heapBytes(), memory.most());
     var held = new HoldingExchange(exchange, () -> memory.giveBack(bytes));
-    Runnable begin = () -> exchange.executor().execute(() -> action.accept(held));
-    if (!memory.take(bytes, Math.min(cost.bytes(), MAX_WAITING_BYTES), exchange::gone, begin)) {
-      exchange.refuse(ApiError.TOO_MANY_REQUESTS);
+    var turn = turn(bytes, Math.min(cost.bytes(), MAX_WAITING_BYTES), exchange);
+    // The queue does not refer to the action, and so does not keep a canceled request.
+    turn.thenAcceptAsync(
+        granted -> {
+          if (granted) {
+            action.accept(held);
+          } else {
+            exchange.refuse(ApiError.TOO_MANY_REQUESTS);
+          }
+        },
+        exchange.executor());
+  }
+
+  /** Completes with whether the bytes were taken. */
+  private CompletableFuture<Boolean> turn(long bytes, int waitingBytes, Exchange exchange) {
+    var turn = new CompletableFuture<Boolean>();
+    exchange.whenAbandoned(() -> turn.complete(false));
+    BooleanSupplier gone = () -> turn.isDone() || exchange.gone();
+    Runnable grant =
+        () -> {
+          if (!turn.complete(true)) {
+            memory.giveBack(bytes);
+          }
+        };
+    if (!memory.take(bytes, waitingBytes, gone, grant)) {
+      turn.complete(false);
     }
+    return turn.completeOnTimeout(false, patience.toMillis(), TimeUnit.MILLISECONDS);
   }
 }

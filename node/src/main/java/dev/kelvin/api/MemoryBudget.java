@@ -33,6 +33,11 @@ public final class MemoryBudget {
     }
   }
 
+  /** Whether more than half of the budget is taken. */
+  public boolean scarce() {
+    return taken.get() > most / 2;
+  }
+
   /** Returns how many bytes are taken. */
   public long taken() {
     return taken.get();

@@ -111,12 +111,12 @@ record WriteCost(int bytes, int parts, int executed, int width) {
       return ApiError.TOO_LARGE;
     }
     // The node needs the other quarter for everything else.
-    long neededBytes = heapBytes() * 4 / 3;
-    return neededBytes <= limits.heapBytes()
+    long mostBytes = limits.heapBytes() * 3 / 4;
+    return heapBytes() <= mostBytes
         ? null
         : ApiError.invalidArgument(
-            ("the request needs a Java heap of %d MiB, and this node has %d MiB:"
+            ("the request needs about %d MiB of Java heap, and this node allows %d MiB:"
                     + " split the request, or give all members a larger heap (-Xmx)")
-                .formatted(Math.ceilDiv(neededBytes, 1 << 20), limits.heapBytes() >> 20));
+                .formatted(Math.ceilDiv(heapBytes(), 1 << 20), mostBytes >> 20));
   }
 }

@@ -36,6 +36,11 @@ public interface WatchSink {
     return -1;
   }
 
+  /** Returns what {@link #held} counts for an event besides its encoded size. */
+  default int eventOverheadBytes() {
+    return 0;
+  }
+
   /**
    * Tells the client that it has all events up to a revision. {@code watch} is -1 for all watches
    * of the stream.

@@ -68,6 +68,9 @@ public final class WatchStream implements AutoCloseable {
   /** Responses that have to wait for the last part of a revision. */
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
 
+  /** The size of {@link #waiting}, for event loops, which should not wait for the lock. */
+  private volatile int waitingAnswers;
+
   WatchStream(Watches watches, WatchSink sink, long number) {
     this.watches = watches;
     this.sink = sink;
@@ -183,12 +186,15 @@ public final class WatchStream implements AutoCloseable {
       answer.run();
     } else {
       waiting.add(answer);
+      waitingAnswers = waiting.size();
     }
   }
 
   /** Sends the responses that had to wait for the last part of a revision. */
   private void whole() {
     amid = null;
+    // Before the sink gets them, because it looks at this number when they are read.
+    waitingAnswers = 0;
     for (var answer = waiting.poll(); answer != null; answer = waiting.poll()) {
       answer.run();
     }
@@ -197,9 +203,7 @@ public final class WatchStream implements AutoCloseable {
 
   /** Returns how many responses wait for the last part of a revision. */
   public int waitingAnswers() {
-    synchronized (watches.lock) {
-      return waiting.size();
-    }
+    return waitingAnswers;
   }
 
   /**
@@ -255,7 +259,8 @@ public final class WatchStream implements AutoCloseable {
    * @param more whether more events of this revision follow
    */
   boolean offer(Watcher watcher, long revision, List<Event> events, long bytes, boolean more) {
-    oversized = watches.oversized(bytes);
+    long memoryBytes = bytes + (long) events.size() * sink.eventOverheadBytes();
+    oversized = watches.oversized(memoryBytes);
     if (!takes(watcher)) {
       return false;
     }
@@ -263,7 +268,7 @@ public final class WatchStream implements AutoCloseable {
     if (blocked) {
       return false;
     }
-    count(oversized ? bytes : 0);
+    count(oversized ? memoryBytes : 0);
     oversized = false;
     watcher.told = true;
     if (more) {

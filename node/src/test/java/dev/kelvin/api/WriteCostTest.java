@@ -2,6 +2,7 @@ package dev.kelvin.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.error.ApiError;
@@ -39,10 +40,11 @@ class WriteCostTest {
   }
 
   @Test
-  void etcdsErrorsComeFirst() throws IOException {
-    var cost = WriteCost.ofTxn(txn(0, 1, 600, PUT).toByteArray());
+  void etcdsErrorsComeBeforeThatOfTheHeap() {
+    var cost = new WriteCost(2048, Integer.MAX_VALUE, Integer.MAX_VALUE, 600);
     assertEquals(ApiError.TOO_MANY_OPS, cost.refusal(new Limits(1024, 599)));
     assertEquals(ApiError.TOO_LARGE, cost.refusal(new Limits(1024, 600)));
+    assertTrue(cost.refusal(new Limits(2048, 600)).text().endsWith("a larger heap (-Xmx)"));
   }
 
   @Test

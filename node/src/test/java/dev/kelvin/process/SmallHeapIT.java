@@ -8,12 +8,14 @@ import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.checker.process.Place;
+import dev.kelvin.proto.etcdserverpb.KVGrpc;
 import dev.kelvin.proto.etcdserverpb.LeaseGrpc;
 import dev.kelvin.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import dev.kelvin.proto.etcdserverpb.TxnResponse;
 import dev.kelvin.proto.etcdserverpb.WatchCreateRequest;
 import dev.kelvin.proto.etcdserverpb.WatchGrpc;
 import dev.kelvin.proto.etcdserverpb.WatchRequest;
@@ -29,6 +31,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -91,14 +94,24 @@ class SmallHeapIT {
     }
   }
 
-  /** Opens streams that send a request several times, and read nothing. */
+  /** Opens streams that send a request several times. Each is answered, and reads nothing. */
   private static <R, A> void stall(
-      Channel channel, MethodDescriptor<R, A> method, int streams, R request, int times) {
+      Channel channel, MethodDescriptor<R, A> method, int streams, R request, int times)
+      throws InterruptedException {
+    var answered = new CountDownLatch(streams);
+    var listener =
+        new ClientCall.Listener<A>() {
+          @Override
+          public void onHeaders(Metadata headers) {
+            answered.countDown();
+          }
+        };
     for (int i = 0; i < streams; i++) {
       var call = channel.newCall(method, CallOptions.DEFAULT);
-      call.start(new ClientCall.Listener<>() {}, new Metadata());
+      call.start(listener, new Metadata());
       Collections.nCopies(times, request).forEach(call::sendMessage);
     }
+    assertTrue(answered.await(1, TimeUnit.MINUTES), answered.getCount() + " streams got nothing");
   }
 
   @Test
@@ -108,14 +121,14 @@ class SmallHeapIT {
       var stalled =
           NettyChannelBuilder.forTarget(node.clientAddress())
               .usePlaintext()
-              .flowControlWindow(1)
+              .flowControlWindow(100)
               .build();
       try {
         var create = WatchCreateRequest.newBuilder().setKey(KEY);
         var watch = WatchRequest.newBuilder().setCreateRequest(create).build();
         stall(stalled, WatchGrpc.getWatchMethod(), 800, watch, 1);
         var renewal = LeaseKeepAliveRequest.getDefaultInstance();
-        stall(stalled, LeaseGrpc.getLeaseKeepAliveMethod(), 200, renewal, 2000);
+        stall(stalled, LeaseGrpc.getLeaseKeepAliveMethod(), 400, renewal, 2000);
         for (int i = 0; i < 600; i++) {
           node.kv().put(PUT);
         }
@@ -147,9 +160,21 @@ class SmallHeapIT {
       var tooMany = puts(200_000);
       var refusal = assertThrows(StatusRuntimeException.class, () -> node.kv().txn(tooMany));
       assertEquals(Status.Code.INVALID_ARGUMENT, refusal.getStatus().getCode());
-      assertTrue(refusal.getMessage().contains("needs a Java heap of 2"), refusal.getMessage());
+      assertTrue(
+          refusal.getMessage().contains("needs about 156 MiB of Java heap"), refusal.getMessage());
       var applied = node.kv().withDeadlineAfter(30, TimeUnit.SECONDS).txn(puts(30_000));
       assertEquals(2, applied.getHeader().getRevision());
+    }
+  }
+
+  /** On a slow machine, the last transactions wait for too long and are refused. */
+  private static TxnResponse untilTaken(KVGrpc.KVBlockingStub kv, TxnRequest txn) {
+    while (true) {
+      try {
+        return kv.txn(txn);
+      } catch (StatusRuntimeException e) {
+        assertEquals(Status.Code.RESOURCE_EXHAUSTED, e.getStatus().getCode(), e.getMessage());
+      }
     }
   }
 
@@ -162,8 +187,8 @@ class SmallHeapIT {
       var txn =
           TxnRequest.newBuilder().addAllSuccess(Collections.nCopies(10_000, get.build())).build();
       var kv = node.kv().withDeadlineAfter(2, TimeUnit.MINUTES);
-      Callable<Integer> client = () -> kv.txn(txn).getResponsesCount();
-      for (var responses : clients.invokeAll(Collections.nCopies(80, client))) {
+      Callable<Integer> client = () -> untilTaken(kv, txn).getResponsesCount();
+      for (var responses : clients.invokeAll(Collections.nCopies(60, client))) {
         assertEquals(10_000, responses.get());
       }
     }

@@ -213,6 +213,11 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
     window.update(openRequests());
   }
 
+  @Override
+  public void endIfStuck(boolean starved) {
+    outbox.endIfStuck(window.holdsScarceMemory());
+  }
+
   /** Ends the stream without waiting for unsent responses. */
   @Override
   public void end(ApiError error) {

@@ -37,9 +37,10 @@ final class OpenStreams {
     }
 
     /**
-     * Ends a stream of events if its client has read nothing since the last call.
+     * Ends the stream if it holds memory that others need, and its client has read nothing since
+     * the last call.
      *
-     * @param starved whether other streams wait for memory; if not, the stream goes on
+     * @param starved whether watches wait for memory
      */
     default void endIfStuck(boolean starved) {}
   }

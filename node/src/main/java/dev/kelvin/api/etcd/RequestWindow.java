@@ -15,7 +15,7 @@ final class RequestWindow {
 
   private final Runnable receive;
   private final MemoryBudget memory;
-  private long takenBytes;
+  private volatile long takenBytes;
   private boolean due;
   private boolean closed;
 
@@ -52,6 +52,11 @@ final class RequestWindow {
       due = false;
       receive.run();
     }
+  }
+
+  /** Whether this stream has memory that others may need. Any thread. */
+  boolean holdsScarceMemory() {
+    return takenBytes > 0 && memory.scarce();
   }
 
   void close() {

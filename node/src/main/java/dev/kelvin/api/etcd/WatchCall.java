@@ -217,7 +217,7 @@ final class WatchCall extends ServerCall.Listener<byte[]>
 
   @Override
   public void endIfStuck(boolean starved) {
-    outbox.endIfStuck(starved);
+    outbox.endIfStuck(starved || window.holdsScarceMemory());
   }
 
   /** Ends the stream without waiting for unsent responses. */

@@ -282,6 +282,11 @@ final class EventStream extends OutboundQueue<EventStream.Item> implements Watch
   }
 
   @Override
+  public int eventOverheadBytes() {
+    return EVENT_OVERHEAD_BYTES;
+  }
+
+  @Override
   public void progress(long watch, long revision) {
     add(EventEncoder.id(revision));
   }

@@ -1,6 +1,8 @@
 package dev.kelvin.api.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.api.MemoryBudget;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -44,7 +46,10 @@ class RequestWindowTest {
     var going = new Stream();
     reading.fill();
     going.fill();
+    assertTrue(reading.window.holdsScarceMemory());
+    assertFalse(new Stream().window.holdsScarceMemory());
     reading.window.update(0);
+    assertFalse(going.window.holdsScarceMemory());
     going.window.close();
     going.window.next(100);
     assertEquals(0, memory.taken());

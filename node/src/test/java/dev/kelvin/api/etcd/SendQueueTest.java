@@ -117,7 +117,30 @@ class SendQueueTest extends DirectCallsFixture implements SendQueue.Owner {
       client.readData(65_535);
       client.ping();
       // The second response has begun, and counts until it is read.
-      assertEquals(3 * queue.added() / 4, queue.held());
+      int bytes = response(1, 50_000).getSerializedSize() + StreamMessage.Unencoded.OVERHEAD_BYTES;
+      assertEquals(3L * bytes, queue.held());
+    }
+  }
+
+  @Test
+  void shortResponsesCountUntilTheClientHasThem() throws Exception {
+    // With its prefix, this response takes the client's whole window.
+    var first = response(1, 65_535 - 11);
+    answer(responses -> responses.add(first));
+    try (var client = new FrameClient(server.getPort())) {
+      int stream = client.begin(WATCH);
+      client.readData(65_535);
+      for (int i = 0; i < 10; i++) {
+        queue.answer(response(1, 1));
+      }
+      client.ping();
+      assertEquals(10, queue.unreadAnswers());
+      assertEquals(10 * (5 + StreamMessage.Unencoded.OVERHEAD_BYTES), queue.held());
+      client.window(100);
+      client.window(stream, 100);
+      client.readData(100);
+      client.ping();
+      assertEquals(0, queue.unreadAnswers());
     }
   }
 
