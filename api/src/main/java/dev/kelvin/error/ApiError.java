@@ -274,6 +274,10 @@ public record ApiError(int code, String text) {
     return new ApiError(DATA_LOSS, "kelvin: " + text);
   }
 
+  public static ApiError resourceExhausted(String text) {
+    return new ApiError(RESOURCE_EXHAUSTED, "kelvin: " + text);
+  }
+
   public static ApiError invalidArgument(String text) {
     return new ApiError(INVALID_ARGUMENT, "kelvin: " + text);
   }

@@ -13,11 +13,13 @@ final class Proposals {
   private final Node node;
   private final Access access;
   private final SpaceQuota quota;
+  private final LeaseQuota leases;
 
-  Proposals(Node node, Access access, SpaceQuota quota) {
+  Proposals(Node node, Access access, SpaceQuota quota, LeaseQuota leases) {
     this.node = node;
     this.access = access;
     this.quota = quota;
+    this.leases = leases;
   }
 
   /**
@@ -40,6 +42,11 @@ final class Proposals {
     var member = node.member();
     if (member.isEmpty()) {
       exchange.refuse(ApiError.STOPPED);
+      return;
+    }
+    var refusal = leases.refusal(kind, member.get().reader());
+    if (refusal != null) {
+      exchange.refuse(refusal);
       return;
     }
     var replica = member.get().replica();

@@ -64,7 +64,7 @@ public final class RequestHandler {
     reads = new RequestMemory(answers.bytes());
     writes = new RequestMemory(answers.bytes());
     quota = new SpaceQuota(node, limits.quotaBytes(), System::nanoTime);
-    proposals = new Proposals(node, access, quota);
+    proposals = new Proposals(node, access, quota, new LeaseQuota(limits.maxLeases()));
     ranges = new RangeReads(node, pool, answers, limits.maxRequestBytes());
     parts = new PartMemory(answers, limits.maxRequestBytes());
   }

@@ -98,6 +98,9 @@ public class Metrics {
     requests(page, member.metrics());
     compaction(page, member.metrics());
     leases(page, member.metrics());
+    page.gauge(
+        "kelvin_leases", "Leases, also those of keys with a TTL.", member.reader().leaseCount());
+    page.gauge("kelvin_leases_limit", "Leases that this node's heap allows.", limits.maxLeases());
   }
 
   /**

@@ -93,6 +93,10 @@ final class OpenStore {
     return alarms.list();
   }
 
+  int leaseCount() {
+    return leases.size();
+  }
+
   List<Lease> leases() {
     return List.copyOf(leases.values());
   }

@@ -14,6 +14,12 @@ import java.util.function.Function;
 /** Reads a store. Thread-safe. */
 public interface Reader {
   /**
+   * The least that {@link #length} counts for a key on average. The objects of a key take some 200
+   * bytes, so a limit for the length would otherwise let very short keys fill the heap.
+   */
+  int MIN_KEY_BYTES = 48;
+
+  /**
    * Executes a range request. The response shows the state at one revision, which its header names.
    *
    * @param memoryOnly whether to answer only if this takes no disk access and little work, so that
@@ -42,7 +48,7 @@ public interface Reader {
 
   /**
    * Returns the length of the keys and values in the response to a range request, in bytes, at this
-   * time. Returns 0 if the request is refused.
+   * time. Very short keys count as {@link #MIN_KEY_BYTES}. Returns 0 if the request is refused.
    *
    * @param most length beyond which the result need not be exact
    * @return -1 if that takes more than the effort
@@ -130,6 +136,9 @@ public interface Reader {
 
   /** Returns all leases, in no particular order. Reads only memory. */
   List<Lease> leases();
+
+  /** Reads only memory. */
+  int leaseCount();
 
   /** Returns the raised alarms, sorted by member and type. Reads only memory. */
   List<Alarm> alarms();

@@ -144,13 +144,13 @@ public final class Store implements StateMachine, Reader {
     while (true) {
       try (var listing = listing(request, effort)) {
         boolean measured = listing.refusal() != null || listing.measureBytes();
-        while (!measured && listing.bytes() <= most) {
+        while (!measured && listing.weightBytes() <= most) {
           if (effort != Effort.LONG) {
             return -1;
           }
           measured = listing.measureBytes();
         }
-        return listing.bytes();
+        return listing.weightBytes();
       } catch (StreamedRange.GoneException e) {
         // A snapshot has replaced the state, so the new one is measured. If the store is closed,
         // the next attempt throws an exception.
@@ -220,6 +220,11 @@ public final class Store implements StateMachine, Reader {
   @Override
   public List<Lease> leases() {
     return live.leases();
+  }
+
+  @Override
+  public int leaseCount() {
+    return live.leaseCount();
   }
 
   @Override

@@ -109,8 +109,8 @@ public final class StreamedRange implements AutoCloseable {
   }
 
   /**
-   * Measures the next rows, for a caller that needs only {@link #bytes}. So the keys beyond the
-   * limit are not counted.
+   * Measures the next rows, for a caller that needs only {@link #weightBytes}. So the keys beyond
+   * the limit are not counted.
    *
    * @return whether all rows are measured
    */
@@ -203,6 +203,11 @@ public final class StreamedRange implements AutoCloseable {
   /** Returns the length of all keys and values measured so far, as fields of the response. */
   public long bytes() {
     return bytes;
+  }
+
+  /** As {@link #bytes}, but each key counts as at least {@link Reader#MIN_KEY_BYTES} on average. */
+  long weightBytes() {
+    return Math.max(bytes, left * Reader.MIN_KEY_BYTES);
   }
 
   /** Returns the length of the largest key-value pair in bytes. */

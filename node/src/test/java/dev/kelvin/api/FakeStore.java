@@ -273,6 +273,11 @@ public final class FakeStore implements Reader {
   }
 
   @Override
+  public int leaseCount() {
+    return leases.size();
+  }
+
+  @Override
   public LeaseKeys leaseKeys(long id) {
     var keys = leaseKeys.get(id);
     return keys == null ? null : new LeaseKeys(leases.get(id), keys, revision());

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Streams;
+import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.checker.process.Place;
 import dev.kelvin.proto.etcdserverpb.KVGrpc;
+import dev.kelvin.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseGrpc;
 import dev.kelvin.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
@@ -32,6 +34,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -191,6 +194,26 @@ class SmallHeapIT {
       for (var responses : clients.invokeAll(Collections.nCopies(60, client))) {
         assertEquals(10_000, responses.get());
       }
+    }
+  }
+
+  @Test
+  void refusesLeasesBeforeTheyFillItsHeap() throws Exception {
+    try (var node = node()) {
+      node.start("--bootstrap").awaitReady();
+      var leases = LeaseGrpc.newFutureStub(node.kv().getChannel());
+      var grant = LeaseGrantRequest.newBuilder().setTTL(3600).build();
+      var full =
+          assertThrows(
+              ExecutionException.class,
+              () -> {
+                while (true) {
+                  var grants = Stream.generate(() -> leases.leaseGrant(grant)).limit(500).toList();
+                  Futures.allAsList(grants).get();
+                }
+              });
+      assertTrue(full.getMessage().contains("too many leases"), full.getMessage());
+      node.kv().put(PUT);
     }
   }
 }

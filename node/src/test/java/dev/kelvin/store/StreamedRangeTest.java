@@ -157,9 +157,18 @@ class StreamedRangeTest {
   }
 
   @Test
+  void veryShortKeysCountAsLongerOnes() {
+    for (int i = 0; i < 100; i++) {
+      feed.add(put("k" + i, ""));
+    }
+    feed.apply();
+    assertEquals(4800, store.length(range("k", "l"), Long.MAX_VALUE, Effort.LONG));
+  }
+
+  @Test
   void theLengthOfAnAnswerIsThatOfItsKeysUpToTheLimit() {
     for (int i = 0; i < 10_002; i++) {
-      feed.add(put("k" + i, "v".repeat(i % 50)));
+      feed.add(put("k" + i, "v".repeat(40 + i % 50)));
     }
     feed.apply();
     for (long limit : List.of(0L, 1L, 500L, 600L, 10_000L, 10_001L, 10_002L, 10_003L)) {
