@@ -83,6 +83,17 @@ groups:
         At 100 % writes that add data are refused. The space is the quota (spec.node.quotaBackendBytes), or without one the volume.
         Delete keys that nobody needs, compact old revisions (spec.node.autoCompactionRetention), or raise spec.storage.size.
 
+  - alert: KelvinTooManyLeases
+    expr: max by (namespace, job) (kelvin_leases / kelvin_leases_limit) > 0.8
+    for: 10m
+    labels:
+      severity: warning
+    annotations:
+      summary: "{{ $labels.namespace }}/{{ $labels.job }} has {{ $value | humanizePercentage }} of the leases that its heap allows"
+      description: >-
+        At 90 % puts with a TTL are refused, and at 100 % all new leases. Use shorter TTLs, or raise
+        spec.resources.limits.memory.
+
   - alert: KelvinWritesRefused
     expr: |-
       sum by (namespace, job) (
@@ -95,7 +106,7 @@ groups:
     annotations:
       summary: "{{ $labels.namespace }}/{{ $labels.job }} refuses writes"
       description: >-
-        The alarm NOSPACE stands, a volume is full, or there are more requests than the nodes can take. For space: delete keys and
+        The alarm NOSPACE stands, a volume is full, or there are more requests or leases than the nodes can take. For space: delete keys and
         compact, or raise spec.storage.size or spec.node.quotaBackendBytes. "etcdctl alarm list" shows the alarm, "etcdctl alarm
         disarm" ends it once there is room.
 

@@ -71,6 +71,11 @@ public record ApiError(int code, String text) {
       new ApiError(RESOURCE_EXHAUSTED, "etcdserver: too many requests");
   public static final ApiError NO_SPACE =
       new ApiError(RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded");
+  public static final ApiError TOO_MANY_LEASES =
+      new ApiError(
+          RESOURCE_EXHAUSTED,
+          "kelvin: too many leases and keys with a TTL: let some end,"
+              + " or give all members a larger Java heap (-Xmx)");
   public static final ApiError CORRUPT = new ApiError(DATA_LOSS, "etcdserver: corrupt cluster");
 
   /** etcd has no limit for the number of alarms. */
@@ -272,10 +277,6 @@ public record ApiError(int code, String text) {
   /** The data of this node is damaged. Unlike after {@link #STOPPED}, clients do not retry here. */
   public static ApiError dataLoss(String text) {
     return new ApiError(DATA_LOSS, "kelvin: " + text);
-  }
-
-  public static ApiError resourceExhausted(String text) {
-    return new ApiError(RESOURCE_EXHAUSTED, "kelvin: " + text);
   }
 
   public static ApiError invalidArgument(String text) {

@@ -68,25 +68,34 @@ public final class LargeTransactions {
       return;
     }
     long bytes = Math.min(cost.heapBytes(), memory.most());
-    var held = new HoldingExchange(exchange, () -> memory.giveBack(bytes));
-    var turn = turn(bytes, Math.min(cost.bytes(), MAX_WAITING_BYTES), exchange);
     // The queue does not refer to the action, and so does not keep a canceled request.
-    turn.thenAcceptAsync(
-        granted -> {
-          if (granted) {
-            action.accept(held);
-          } else {
-            exchange.refuse(ApiError.TOO_MANY_REQUESTS);
-          }
-        },
-        exchange.executor());
+    turn(bytes, Math.min(cost.bytes(), MAX_WAITING_BYTES), exchange)
+        .thenAccept(
+            granted -> exchange.executor().execute(() -> begin(granted, bytes, exchange, action)));
+  }
+
+  private void begin(boolean granted, long bytes, Exchange exchange, Consumer<Exchange> action) {
+    if (granted) {
+      action.accept(new HoldingExchange(exchange, () -> memory.giveBack(bytes)));
+    } else {
+      exchange.refuse(ApiError.TOO_MANY_REQUESTS);
+      // Smaller ones may have waited only behind this one.
+      memory.giveBack(0);
+    }
   }
 
   /** Completes with whether the bytes were taken. */
   private CompletableFuture<Boolean> turn(long bytes, int waitingBytes, Exchange exchange) {
     var turn = new CompletableFuture<Boolean>();
     exchange.whenAbandoned(() -> turn.complete(false));
-    BooleanSupplier gone = () -> turn.isDone() || exchange.gone();
+    BooleanSupplier gone =
+        () -> {
+          // Not every server tells at once that a client has canceled.
+          if (exchange.gone()) {
+            turn.complete(false);
+          }
+          return turn.isDone();
+        };
     Runnable grant =
         () -> {
           if (!turn.complete(true)) {

@@ -30,13 +30,11 @@ final class LeaseQuota {
     if (reader.leaseCount() < most) {
       return null;
     }
-    var text =
-        "too many leases and keys with a TTL for the Java heap of this node (limit: "
-            + most
-            + "): let some end, or give all members a larger heap (-Xmx)";
     if (warning.due()) {
-      LOG.warn("Refusing requests: " + text);
+      LOG.warnf(
+          "Refusing new leases or keys with a TTL: there are %d, and the Java heap (-Xmx) allows %d",
+          reader.leaseCount(), most);
     }
-    return ApiError.resourceExhausted(text);
+    return ApiError.TOO_MANY_LEASES;
   }
 }

@@ -57,6 +57,17 @@ class LargeTransactionsTest {
   }
 
   @Test
+  void oneThatFitsDoesNotWaitBehindOneThatIsCanceled() {
+    send(600);
+    var canceled = send(10_000);
+    var last = send(600);
+    assertEquals(1, begun.size());
+    canceled.whenAbandoned.run();
+    List.of(canceled, last).forEach(RecordedExchange::runDue);
+    assertEquals(2, begun.size());
+  }
+
+  @Test
   void onlySoManyWait() {
     for (int i = 0; i < 490; i++) {
       assertEquals(List.of(), send(10_000).answers());

@@ -29,6 +29,9 @@ final class RecordedExchange implements Exchange {
   /** Gives back the memory of the response; null if it took none. */
   Runnable whenLeft;
 
+  /** What has to run if the client cancels the request; null for nothing. */
+  Runnable whenAbandoned;
+
   RecordedExchange(boolean requiresLeader) {
     this.requiresLeader = requiresLeader;
   }
@@ -46,6 +49,11 @@ final class RecordedExchange implements Exchange {
   @Override
   public Caller caller() {
     return caller;
+  }
+
+  @Override
+  public void whenAbandoned(Runnable action) {
+    whenAbandoned = action;
   }
 
   @Override

@@ -157,6 +157,24 @@ class LargeRevisionTest extends WatchFixture {
   }
 
   @Test
+  void aResponseIsLargeIfItsObjectsAre() {
+    var stuck = IntStream.range(0, 20).mapToObj(_ -> new Client(watches)).toList();
+    for (var client : stuck) {
+      client.eventOverheadBytes = 50_000;
+      client.watch(0);
+    }
+    feed.add(Feed.put("first", "v"));
+    feed.apply();
+    catchUp();
+    var reading = new Client(watches);
+    reading.watch(0);
+    feed.add(Feed.put("second", "v"));
+    feed.apply();
+    catchUp();
+    assertEquals(List.of("second"), keys(reading.events));
+  }
+
+  @Test
   void aStreamGoesOnWhenItsWatchOfALargeResponseIsCanceled() {
     long revision = deleteAtOnce(35);
     var stuck = IntStream.range(0, 20).mapToObj(_ -> new Client(watches)).toList();

@@ -27,6 +27,7 @@ abstract class WatchFixture {
     final List<String> heard = new ArrayList<>();
     final List<Event> events = new ArrayList<>();
     long held;
+    int eventOverheadBytes;
     private boolean refused;
 
     Client(Watches watches) {
@@ -58,10 +59,17 @@ abstract class WatchFixture {
         refused = true;
         return false;
       }
-      held = told.stream().mapToLong(Event::getSerializedSize).sum();
+      held =
+          told.stream().mapToLong(Event::getSerializedSize).sum()
+              + (long) told.size() * eventOverheadBytes;
       events.addAll(told);
       heard.add(more ? "part" : "whole");
       return true;
+    }
+
+    @Override
+    public int eventOverheadBytes() {
+      return eventOverheadBytes;
     }
 
     @Override
