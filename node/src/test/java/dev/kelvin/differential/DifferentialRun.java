@@ -54,7 +54,6 @@ final class DifferentialRun {
         int count = Math.min(ROUND, programs - done);
         var failure = round(seedOf(done / ROUND), count, done + count < programs);
         if (failure != null) {
-          out.println(failure);
           failures.add(failure);
         }
       }
@@ -133,24 +132,31 @@ final class DifferentialRun {
     }
   }
 
+  /** Prints the difference at once, because it may not show again, and then a shorter program. */
   private String report(
       long roundSeed, int program, List<Step> last, List<Step> all, Difference difference) {
-    out.printf("program %d of round %d differs; making it smaller%n", program, roundSeed);
+    var found =
+        "DIFFERENCE in program %d, again by: make differential PROGRAMS=%d SEED=%d%n"
+                .formatted(program, program + 1, roundSeed)
+            + print(List.of(difference.step()), difference);
+    out.print(found);
     var smallest = new Shrinker(this::runFresh, difference, shrinking).shrink(last, all);
     reported.add(difference);
+    var steps =
+        smallest == null
+            ? "It did not show a second time. The whole program:\n" + print(last, difference)
+            : "The shortest program found:\n" + print(smallest.steps(), smallest.difference());
+    out.println(steps);
+    return found + steps;
+  }
+
+  private static String print(List<Step> steps, Difference difference) {
     var text = new StringBuilder();
-    text.append(
-        "DIFFERENCE in program %d, again by: make differential PROGRAMS=%d SEED=%d%n"
-            .formatted(program, program + 1, roundSeed));
-    if (smallest == null) {
-      text.append("  it did not show a second time; the whole program was:%n".formatted());
-      smallest = new Shrinker.Failure(last, difference);
-    }
-    for (var step : smallest.steps()) {
+    for (var step : steps) {
       text.append("  ").append(print(step)).append('\n');
     }
-    text.append("  etcd:   ").append(smallest.difference().etcd()).append('\n');
-    text.append("  kelvin: ").append(smallest.difference().kelvin()).append('\n');
+    text.append("  etcd:   ").append(difference.etcd()).append('\n');
+    text.append("  kelvin: ").append(difference.kelvin()).append('\n');
     return text.toString();
   }
 
