@@ -26,7 +26,6 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 import org.rocksdb.TablePropertiesCollectorFactory;
-import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteBufferManager;
 import org.rocksdb.WriteOptions;
 
@@ -274,8 +273,8 @@ final class Database {
    *     recovered from this yet. Nothing is written then.
    */
   void write(RowBatch rows) {
-    try (var batch = new WriteBatch(rows.serialized())) {
-      db.write(noWal, batch);
+    try {
+      rows.writeTo(db, noWal);
     } catch (RocksDBException e) {
       throw failure(e);
     }

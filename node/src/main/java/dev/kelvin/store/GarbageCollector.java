@@ -71,7 +71,7 @@ final class GarbageCollector {
     long mod = nextMod;
     int sub = nextSub;
     int removed = 0;
-    var batch = new RowBatch(database.events().getID());
+    var batch = new RowBatch(database.events());
     try (var end = new Slice(RowFormat.event(target + 1, 0));
         var options = new ReadOptions().setIterateUpperBound(end).setFillCache(false);
         var iterator = database.db().newIterator(database.events(), options)) {

@@ -13,8 +13,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Slice;
 
 /**
- * Applies log entries to a database, in as few writes as memory allows. A command that changes more
- * than one write can hold is written separately, in three steps:
+ * Applies log entries to a database, many in one write. A command that changes more than one write
+ * can hold is written separately, in three steps:
  *
  * <ol>
  *   <li>Its versions and events are written in parts ({@link StreamedWrite}). Readers do not see
@@ -30,8 +30,9 @@ import org.rocksdb.Slice;
  */
 final class LogApplier {
   /**
-   * Limit for one part of a large command. The objects of larger parts would outlive a garbage
-   * collection, and have to be copied.
+   * Size at which a write takes no further entry, and no further part of a large command. The
+   * objects of larger writes would outlive a garbage collection, and their bytes would not stay in
+   * the processor's cache.
    */
   private static final long MAX_PART_BYTES = 256 << 10;
 
@@ -82,7 +83,7 @@ final class LogApplier {
     codec = config.codec();
     writeBytes = config.writeBytes();
     partBytes = Math.min(writeBytes, MAX_PART_BYTES);
-    rows = new RowBatch(database.events().getID());
+    rows = new RowBatch(database.events());
   }
 
   /** Removes or finishes what a crash interrupted. Must be called before any other method. */
@@ -153,7 +154,7 @@ final class LogApplier {
       var run = new Run(state, batch, before, changeListener.wanted());
       int next = first;
       try {
-        while (next < entries.size() && rows.size() < writeBytes) {
+        while (next < entries.size() && rows.size() < partBytes) {
           run.carryOut(next);
           next++;
         }
@@ -185,7 +186,7 @@ final class LogApplier {
       }
       unfinished = true;
       rows.clear();
-      var last = new RowBatch(database.events().getID());
+      var last = new RowBatch(database.events());
       var before = live.meta();
       try (var base = DatabaseSource.latest(database, before)) {
         var batch = new LeaseBatch(base, leases, last);

@@ -30,8 +30,8 @@ final class Overlay extends WriteTxn {
   private final List<ByteString> deleted = new ArrayList<>();
 
   /**
-   * The key that was last read from the database, and its version there. A transaction often
-   * changes the key that it has compared.
+   * The key that was last read from the cache or the database, and its version there. A transaction
+   * often changes the key that it has compared.
    */
   private ByteString lastRead;
 
@@ -126,15 +126,19 @@ final class Overlay extends WriteTxn {
         return t.version.deleted() ? null : t.version;
       }
     }
-    var known = cache.get(key);
-    if (known != null) {
-      return known.deleted() ? null : known;
-    }
     if (!key.equals(lastRead)) {
-      lastFound = base.at(key, base.revision());
+      lastFound = stored(key);
       lastRead = key;
     }
     return lastFound;
+  }
+
+  private Version stored(ByteString key) {
+    var known = cache.get(key);
+    if (known == null) {
+      return base.at(key, base.revision());
+    }
+    return known.deleted() ? null : known;
   }
 
   @Override

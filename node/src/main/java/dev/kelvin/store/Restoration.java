@@ -82,7 +82,7 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
         throw new BadSnapshotFileException(
             file + " is damaged: its header and its content are of different states");
       }
-      var batch = new RowBatch(database.events().getID());
+      var batch = new RowBatch(database.events());
       try (var rows = DatabaseSource.latest(database, meta)) {
         new LeaseRows(rows)
             .leases(

@@ -29,7 +29,7 @@ public final class RevisionBump {
       throw StoreException.opening(e);
     }
     try {
-      var batch = new RowBatch(database.events().getID());
+      var batch = new RowBatch(database.events());
       batch.put(Meta.ROW, bumped(Meta.decode(database.get(Meta.ROW)), revisions).encode());
       database.write(batch);
       database.flush();

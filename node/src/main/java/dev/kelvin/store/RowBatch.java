@@ -1,17 +1,24 @@
 package dev.kelvin.store;
 
 import com.google.protobuf.ByteString;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
 
 /**
  * A batch of rows in the format of RocksDB's write batches, which is also that of its write-ahead
  * log (db/write_batch.cc): sequence number (8 bytes) and number of records (4), then for each
  * record its type, its column family, and key and value with their lengths. Fixed-length numbers
  * are little-endian. A batch that is built here takes one native call, instead of several for each
- * row.
+ * row. But its bytes are copied twice more, so an event with a long value gets a call of its own.
  */
 final class RowBatch {
   private static final int HEADER = 12;
@@ -27,21 +34,32 @@ final class RowBatch {
    */
   private static final int KEPT_SIZE = 1 << 20;
 
-  private final int events;
+  private static final int LONG_VALUE_BYTES = 4 << 10;
+
+  private record LongEvent(byte[] key, byte[] head, ByteString value) {
+    int size() {
+      return key.length + head.length + value.size();
+    }
+  }
+
+  private final ColumnFamilyHandle events;
+  private final int eventsId;
   private final Records history = new Records();
   private final Records attached = new Records();
   private final Records others = new Records();
   private final List<Records> tables = List.of(history, attached, others);
+  private final List<LongEvent> longEvents = new ArrayList<>();
+  private int longEventBytes;
 
-  /**
-   * @param events ID of the column family of events
-   */
-  RowBatch(int events) {
+  RowBatch(ColumnFamilyHandle events) {
     this.events = events;
+    eventsId = events.getID();
   }
 
   void clear() {
     tables.forEach(Records::clear);
+    longEvents.clear();
+    longEventBytes = 0;
   }
 
   void put(byte[] key, byte[] value) {
@@ -61,12 +79,24 @@ final class RowBatch {
     table(first).begin(RANGE_DELETION, first.length + end.length).string(first).string(end);
   }
 
-  void putEvent(byte[] key, byte[] value) {
-    others.begin(FAMILY_VALUE, key.length + value.length).number(events).string(key).string(value);
+  /** The value of the row is {@code head}, followed by {@code value}. */
+  void putEvent(byte[] key, byte[] head, ByteString value) {
+    if (value.size() < LONG_VALUE_BYTES) {
+      others
+          .begin(FAMILY_VALUE, key.length + head.length + value.size())
+          .number(eventsId)
+          .string(key)
+          .string(head, value);
+    } else {
+      var event = new LongEvent(key, head, value);
+      longEvents.add(event);
+      longEventBytes += event.size();
+    }
   }
 
+  /** Deletes an event that an earlier batch has written. */
   void deleteEvent(byte[] key) {
-    others.begin(FAMILY_DELETION, key.length).number(events).string(key);
+    others.begin(FAMILY_DELETION, key.length).number(eventsId).string(key);
   }
 
   /**
@@ -88,17 +118,45 @@ final class RowBatch {
         RowFormat.historyValue(version));
     putEvent(
         RowFormat.event(version.mod(), version.sub()),
-        RowFormat.eventValue(key, version, previous));
+        RowFormat.eventHead(key, version, previous),
+        version.value());
   }
 
   /** Returns the size of all rows in bytes. */
   int size() {
+    return encodedBytes() + longEventBytes;
+  }
+
+  private int encodedBytes() {
     return history.size + attached.size + others.size;
   }
 
-  /** Returns a copy of the batch for {@code WriteBatch}. */
-  byte[] serialized() {
-    var batch = ByteBuffer.allocate(HEADER + size()).order(ByteOrder.LITTLE_ENDIAN);
+  /** Writes all rows at once. */
+  void writeTo(RocksDB db, WriteOptions options) throws RocksDBException {
+    try (var batch = new WriteBatch(serialized())) {
+      if (!longEvents.isEmpty()) {
+        addLongEvents(batch);
+      }
+      db.write(options, batch);
+    }
+  }
+
+  private void addLongEvents(WriteBatch batch) throws RocksDBException {
+    int longest = 0;
+    for (var event : longEvents) {
+      longest = Math.max(longest, event.size());
+    }
+    try (var arena = Arena.ofConfined()) {
+      var row = arena.allocate(longest).asByteBuffer();
+      for (var event : longEvents) {
+        event.value.copyTo(row.clear().put(event.key).put(event.head));
+        batch.put(events, row.slice(0, event.key.length), row.flip().position(event.key.length));
+      }
+    }
+  }
+
+  private byte[] serialized() {
+    var batch = ByteBuffer.allocate(HEADER + encodedBytes()).order(ByteOrder.LITTLE_ENDIAN);
     batch.putLong(0).putInt(history.count + attached.count + others.count);
     tables.forEach(table -> batch.put(table.bytes, 0, table.size));
     return batch.array();
@@ -131,9 +189,14 @@ final class RowBatch {
     }
 
     Records string(byte[] string) {
-      number(string.length);
-      System.arraycopy(string, 0, bytes, size, string.length);
-      size += string.length;
+      return string(string, ByteString.EMPTY);
+    }
+
+    Records string(byte[] head, ByteString rest) {
+      number(head.length + rest.size());
+      System.arraycopy(head, 0, bytes, size, head.length);
+      rest.copyTo(bytes, size + head.length);
+      size += head.length + rest.size();
       return this;
     }
 

@@ -248,9 +248,9 @@ final class RowFormat {
     return (int) INT.get(row, 8);
   }
 
-  static byte[] eventValue(ByteString key, Version version, Version previous) {
-    var value = version.value();
-    var row = new byte[EVENT_HEADER + key.size() + value.size()];
+  /** Returns what an event row has before the value of the version. */
+  static byte[] eventHead(ByteString key, Version version, Version previous) {
+    var row = new byte[EVENT_HEADER + key.size()];
     row[0] = (byte) (version.deleted() ? DELETE : PUT);
     LONG.set(row, 1, version.create());
     LONG.set(row, 9, version.version());
@@ -259,7 +259,6 @@ final class RowFormat {
     INT.set(row, 33, previous == null ? 0 : previous.sub());
     INT.set(row, 37, key.size());
     key.copyTo(row, EVENT_HEADER);
-    value.copyTo(row, EVENT_HEADER + key.size());
     return row;
   }
 

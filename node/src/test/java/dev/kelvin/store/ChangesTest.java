@@ -31,9 +31,11 @@ class ChangesTest {
     }
     var unfinished = new Version(revision + 1, 0, revision + 1, 1, 0, bytes("2"));
     var database = Database.open(directory.env(), directory.live(), StoreConfig.simulated(), false);
-    var rows = new RowBatch(database.events().getID());
+    var rows = new RowBatch(database.events());
     rows.putEvent(
-        RowFormat.event(revision + 1, 0), RowFormat.eventValue(bytes("b"), unfinished, null));
+        RowFormat.event(revision + 1, 0),
+        RowFormat.eventHead(bytes("b"), unfinished, null),
+        unfinished.value());
     database.write(rows);
     database.flush();
     database.retire();

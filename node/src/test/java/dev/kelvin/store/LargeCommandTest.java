@@ -264,8 +264,8 @@ class LargeCommandTest {
             new StreamedWrite(
                 database,
                 meta,
-                new LeaseBatch(base, Map.of(), new RowBatch(database.events().getID())),
-                new RowBatch(database.events().getID()),
+                new LeaseBatch(base, Map.of(), new RowBatch(database.events())),
+                new RowBatch(database.events()),
                 1 << 10)) {
       for (int i = 0; i < KEYS / 2; i++) {
         var key = bytes("k%03d".formatted(i));

@@ -112,7 +112,7 @@ class StreamedRangeTest {
     store.flush();
     store.close();
     var database = Database.open(directory.env(), directory.live(), StoreConfig.simulated(), false);
-    var rows = new RowBatch(database.events().getID());
+    var rows = new RowBatch(database.events());
     for (int i = 0; i < 15; i++) {
       var row = RowFormat.now(bytes("k" + i));
       rows.put(row, Arrays.copyOf(database.get(row), 36));
