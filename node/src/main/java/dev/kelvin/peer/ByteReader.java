@@ -1,27 +1,19 @@
 package dev.kelvin.peer;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
-import java.util.Arrays;
+import com.google.protobuf.ByteString;
+import java.nio.ByteBuffer;
 
 /** Reads what {@link ByteWriter} wrote. Checks each length before it allocates memory. */
 final class ByteReader {
-  private static final VarHandle LONG =
-      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
-  private static final VarHandle INT =
-      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+  private final ByteBuffer bytes;
 
-  private final byte[] bytes;
-  private int at;
-
-  ByteReader(byte[] bytes) {
-    this.bytes = bytes;
+  ByteReader(ByteString bytes) {
+    this.bytes = bytes.asReadOnlyByteBuffer().slice();
   }
 
   int u8() {
     need(1);
-    return bytes[at++] & 0xff;
+    return bytes.get() & 0xff;
   }
 
   boolean bool() {
@@ -34,16 +26,12 @@ final class ByteReader {
 
   int i32() {
     need(4);
-    int value = (int) INT.get(bytes, at);
-    at += 4;
-    return value;
+    return bytes.getInt();
   }
 
   long i64() {
     need(8);
-    long value = (long) LONG.get(bytes, at);
-    at += 8;
-    return value;
+    return bytes.getLong();
   }
 
   byte[] bytes() {
@@ -52,8 +40,9 @@ final class ByteReader {
       throw new MalformedMessageException("negative length " + length);
     }
     need(length);
-    at += length;
-    return Arrays.copyOfRange(bytes, at - length, at);
+    var value = new byte[length];
+    bytes.get(value);
+    return value;
   }
 
   /**
@@ -62,20 +51,23 @@ final class ByteReader {
    */
   int count(int each) {
     int count = i32();
-    if (count < 0 || (long) count * each > bytes.length - at) {
+    if (count < 0 || (long) count * each > bytes.remaining()) {
       throw new MalformedMessageException("impossible count " + count);
     }
     return count;
   }
 
   boolean atEnd() {
-    return at == bytes.length;
+    return !bytes.hasRemaining();
   }
 
   private void need(int length) {
-    if (bytes.length - at < length) {
+    if (bytes.remaining() < length) {
       throw new MalformedMessageException(
-          "message ends at byte " + bytes.length + ", inside a field that began at " + at);
+          "message ends at byte "
+              + bytes.limit()
+              + ", inside a field that began at "
+              + bytes.position());
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.kelvin.peer;
 
+import com.google.protobuf.ByteString;
 import dev.kelvin.peer.PeerMessage.Consensus;
 import dev.kelvin.peer.PeerMessage.Forward;
 import dev.kelvin.peer.PeerMessage.ForwardRefused;
@@ -91,7 +92,7 @@ public final class MessageCodec {
   /**
    * @param version a format that both nodes know
    */
-  public static byte[] encode(int version, List<PeerMessage> messages) {
+  public static ByteString encode(int version, List<PeerMessage> messages) {
     if (version < MIN_VERSION || version > MAX_VERSION) {
       throw new IllegalArgumentException("peer message format " + version);
     }
@@ -104,13 +105,13 @@ public final class MessageCodec {
     for (var message : messages) {
       encode(message, out);
     }
-    return out.toByteArray();
+    return out.toByteString();
   }
 
   /**
    * @throws MalformedMessageException if the bytes are not a valid frame in a known format
    */
-  public static List<PeerMessage> decode(byte[] frame) {
+  public static List<PeerMessage> decode(ByteString frame) {
     var in = new ByteReader(frame);
     int version = in.u8();
     if (version < MIN_VERSION || version > MAX_VERSION) {

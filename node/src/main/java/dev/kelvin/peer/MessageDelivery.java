@@ -30,7 +30,7 @@ public record MessageDelivery(PeerGate gate, Supplier<Receiver> receiver) {
       return Optional.empty();
     }
     try {
-      for (var message : MessageCodec.decode(frame.toByteArray())) {
+      for (var message : MessageCodec.decode(frame)) {
         if (message.from() == remote.member() && message.to() == to) {
           receiving.receive(message);
         }

@@ -1,7 +1,6 @@
 package dev.kelvin.peer;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import dev.kelvin.proto.peer.Hello;
 import dev.kelvin.proto.peer.Outgoing;
 import dev.kelvin.proto.peer.PeerGrpc;
@@ -316,7 +315,7 @@ final class PeerLink {
       if (batch.isEmpty()) {
         return;
       }
-      var frame = UnsafeByteOperations.unsafeWrap(MessageCodec.encode(stream.format(), batch));
+      var frame = MessageCodec.encode(stream.format(), batch);
       meter.sent(frame.size());
       stream.send(frame);
     }

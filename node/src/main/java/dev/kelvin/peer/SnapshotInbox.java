@@ -74,7 +74,7 @@ final class SnapshotInbox {
   }
 
   private static InstallSnapshot install(SnapshotHead head, HelloResult greeting) {
-    var messages = MessageCodec.decode(head.getMessage().toByteArray());
+    var messages = MessageCodec.decode(head.getMessage());
     if (messages.size() == 1
         && messages.getFirst() instanceof Consensus(InstallSnapshot install)
         && install.from() == greeting.remote().member()

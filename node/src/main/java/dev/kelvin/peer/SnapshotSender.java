@@ -168,9 +168,7 @@ final class SnapshotSender {
   private SnapshotHead head() {
     return SnapshotHead.newBuilder()
         .setHello(hello)
-        .setMessage(
-            UnsafeByteOperations.unsafeWrap(
-                MessageCodec.encode(MessageCodec.MIN_VERSION, List.of(new Consensus(message)))))
+        .setMessage(MessageCodec.encode(MessageCodec.MIN_VERSION, List.of(new Consensus(message))))
         .setId(id)
         .addAllFiles(manifest.files())
         .build();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import dev.kelvin.peer.PeerMessage.Consensus;
 import dev.kelvin.peer.PeerMessage.Forward;
 import dev.kelvin.peer.PeerMessage.ForwardRefused;
@@ -23,7 +24,7 @@ import dev.kelvin.raft.Message.TimeoutNow;
 import dev.kelvin.raft.Message.VoteRequest;
 import dev.kelvin.raft.Message.VoteResponse;
 import dev.kelvin.raft.SnapshotMeta;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -83,7 +84,7 @@ class MessageCodecTest {
 
     List<PeerMessage> messages = List.of(new Consensus(append), forward);
     var frame = MessageCodec.encode(1, messages);
-    assertEquals(1 + messages.stream().mapToInt(MessageCodec::size).sum(), frame.length);
+    assertEquals(1 + messages.stream().mapToInt(MessageCodec::size).sum(), frame.size());
     var back = MessageCodec.decode(frame);
     var appendBack = (AppendRequest) ((Consensus) back.get(0)).message();
     assertEquals(43, appendBack.entries().get(1).index());
@@ -96,10 +97,26 @@ class MessageCodecTest {
   }
 
   @Test
+  void shortAndLongCommandsComeBackInAnyMixture() {
+    var random = new Random(42);
+    for (int round = 0; round < 200; round++) {
+      var commands = new ArrayList<byte[]>();
+      for (int i = random.nextInt(100); i > 0; i--) {
+        commands.add(new byte[random.nextInt(1 << random.nextInt(16))]);
+        random.nextBytes(commands.getLast());
+      }
+      var forward = new Forward(1, 2, 9, false, new long[commands.size()], commands);
+      var back = MessageCodec.decode(MessageCodec.encode(1, List.of(forward, ALL.getFirst())));
+      assertArrayEquals(commands.toArray(), ((Forward) back.getFirst()).commands().toArray());
+      assertEquals(ALL.getFirst(), back.getLast());
+    }
+  }
+
+  @Test
   void aFrameCutAnywhereIsRefusedAndNeverMisread() {
     var frame = MessageCodec.encode(1, ALL);
-    for (int length = 0; length < frame.length; length++) {
-      var cut = Arrays.copyOf(frame, length);
+    for (int length = 0; length < frame.size(); length++) {
+      var cut = frame.substring(0, length);
       try {
         var read = MessageCodec.decode(cut);
         assertEquals(ALL.subList(0, read.size()), withoutArrays(read));
@@ -118,7 +135,7 @@ class MessageCodecTest {
       random.nextBytes(bytes);
       bytes[0] = MessageCodec.MAX_VERSION;
       try {
-        MessageCodec.decode(bytes);
+        MessageCodec.decode(ByteString.copyFrom(bytes));
       } catch (MalformedMessageException e) {
         assertTrue(e.getMessage() != null);
       }
@@ -129,7 +146,8 @@ class MessageCodecTest {
   void aNewerFormatIsRefusedByName() {
     var e =
         assertThrows(
-            MalformedMessageException.class, () -> MessageCodec.decode(new byte[] {9, 1, 2}));
+            MalformedMessageException.class,
+            () -> MessageCodec.decode(ByteString.fromHex("090102")));
     assertEquals("peer message format 9, this build reads up to 1", e.getMessage());
   }
 }

@@ -1,5 +1,6 @@
 package dev.kelvin.sim;
 
+import com.google.protobuf.ByteString;
 import dev.kelvin.checker.Operation.NotDone;
 import dev.kelvin.checker.Operation.Result;
 import dev.kelvin.checker.Request;
@@ -320,7 +321,7 @@ final class SimNode implements Server {
   }
 
   /** A frame from another node arrives. */
-  void receive(byte[] frame) {
+  void receive(ByteString frame) {
     if (life == null || paused) {
       return;
     }
