@@ -1,8 +1,10 @@
 package dev.kelvin;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -104,6 +106,16 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAnyPackage(
               "io.grpc..", "io.netty..", "io.vertx..", "jakarta.ws..", "io.quarkus..");
+
+  @ArchTest
+  static final ArchRule REQUESTS_ARE_PARSED_WITHOUT_UNKNOWN_FIELDS =
+      noClasses()
+          .that()
+          .resideInAPackage("dev.kelvin.api.etcd")
+          .and()
+          .doNotHaveSimpleName("RequestParser")
+          .should()
+          .callMethodWhere(target(name("parseFrom")));
 
   @ArchTest
   static final ArchRule RAFT_IS_PURE =

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.collect.Streams;
 import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.checker.process.Place;
 import dev.kelvin.proto.etcdserverpb.KVGrpc;
@@ -61,6 +62,21 @@ class SmallHeapIT {
       int keys = 4096;
       Bulk.write(List.of(node), 128, keys);
       assertEquals(1 + keys, node.status().getHeader().getRevision());
+    }
+  }
+
+  @Test
+  void ignoresVeryManyUnknownFields() throws Exception {
+    var one = UnknownFieldSet.Field.newBuilder().addVarint(1).build();
+    var group = UnknownFieldSet.newBuilder().addField(1, one).build();
+    var groups = UnknownFieldSet.Field.newBuilder();
+    Collections.nCopies(375_000, group).forEach(groups::addGroup);
+    var unknown = UnknownFieldSet.newBuilder().addField(15, groups.build()).build();
+    try (var node = node()) {
+      node.start("--bootstrap").awaitReady();
+      node.kv().put(PUT.toBuilder().setValue(KEY).setUnknownFields(unknown).build());
+      var get = RangeRequest.newBuilder().setKey(KEY).setUnknownFields(unknown).build();
+      assertEquals(KEY, node.kv().range(get).getKvs(0).getValue());
     }
   }
 

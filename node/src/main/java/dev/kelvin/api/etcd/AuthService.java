@@ -1,5 +1,7 @@
 package dev.kelvin.api.etcd;
 
+import static dev.kelvin.api.etcd.RequestParser.parse;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
@@ -81,39 +83,44 @@ final class AuthService {
   Map<String, Call.Method> methods() {
     var methods = new HashMap<String, Call.Method>();
     methods.put(
-        "Authenticate", (in, call) -> authenticate(AuthenticateRequest.parseFrom(in), call));
+        "Authenticate", (in, call) -> authenticate(parse(AuthenticateRequest.parser(), in), call));
     methods.put(
-        "AuthStatus", (in, call) -> read(AuthStatusRequest.parseFrom(in), call, this::status));
-    methods.put("UserGet", (in, call) -> get(AuthUserGetRequest.parseFrom(in), call));
-    methods.put("RoleGet", (in, call) -> get(AuthRoleGetRequest.parseFrom(in), call));
+        "AuthStatus",
+        (in, call) -> read(parse(AuthStatusRequest.parser(), in), call, this::status));
+    methods.put("UserGet", (in, call) -> get(parse(AuthUserGetRequest.parser(), in), call));
+    methods.put("RoleGet", (in, call) -> get(parse(AuthRoleGetRequest.parser(), in), call));
     methods.put(
-        "UserList", (in, call) -> read(AuthUserListRequest.parseFrom(in), call, this::users));
+        "UserList", (in, call) -> read(parse(AuthUserListRequest.parser(), in), call, this::users));
     methods.put(
-        "RoleList", (in, call) -> read(AuthRoleListRequest.parseFrom(in), call, this::roles));
-    methods.put("UserAdd", (in, call) -> add(AuthUserAddRequest.parseFrom(in), call));
+        "RoleList", (in, call) -> read(parse(AuthRoleListRequest.parser(), in), call, this::roles));
+    methods.put("UserAdd", (in, call) -> add(parse(AuthUserAddRequest.parser(), in), call));
     methods.put(
         "UserChangePassword",
-        (in, call) -> changePassword(AuthUserChangePasswordRequest.parseFrom(in), call));
+        (in, call) -> changePassword(parse(AuthUserChangePasswordRequest.parser(), in), call));
     var changes =
         Map.<String, Change>of(
             "AuthEnable",
-            in -> command().setEnable(AuthEnableRequest.parseFrom(in)),
+            in -> command().setEnable(parse(AuthEnableRequest.parser(), in)),
             "AuthDisable",
-            in -> command().setDisable(AuthDisableRequest.parseFrom(in)),
+            in -> command().setDisable(parse(AuthDisableRequest.parser(), in)),
             "UserDelete",
-            in -> command().setUserDelete(AuthUserDeleteRequest.parseFrom(in)),
+            in -> command().setUserDelete(parse(AuthUserDeleteRequest.parser(), in)),
             "UserGrantRole",
-            in -> command().setUserGrantRole(AuthUserGrantRoleRequest.parseFrom(in)),
+            in -> command().setUserGrantRole(parse(AuthUserGrantRoleRequest.parser(), in)),
             "UserRevokeRole",
-            in -> command().setUserRevokeRole(AuthUserRevokeRoleRequest.parseFrom(in)),
+            in -> command().setUserRevokeRole(parse(AuthUserRevokeRoleRequest.parser(), in)),
             "RoleAdd",
-            in -> command().setRoleAdd(AuthRoleAddRequest.parseFrom(in)),
+            in -> command().setRoleAdd(parse(AuthRoleAddRequest.parser(), in)),
             "RoleDelete",
-            in -> command().setRoleDelete(AuthRoleDeleteRequest.parseFrom(in)),
+            in -> command().setRoleDelete(parse(AuthRoleDeleteRequest.parser(), in)),
             "RoleGrantPermission",
-            in -> command().setRoleGrantPermission(AuthRoleGrantPermissionRequest.parseFrom(in)),
+            in ->
+                command()
+                    .setRoleGrantPermission(parse(AuthRoleGrantPermissionRequest.parser(), in)),
             "RoleRevokePermission",
-            in -> command().setRoleRevokePermission(AuthRoleRevokePermissionRequest.parseFrom(in)));
+            in ->
+                command()
+                    .setRoleRevokePermission(parse(AuthRoleRevokePermissionRequest.parser(), in)));
     changes.forEach(
         (name, change) ->
             methods.put(name, (in, call) -> change(change.parse(in).build(), null, call)));

@@ -1,5 +1,7 @@
 package dev.kelvin.api.etcd;
 
+import static dev.kelvin.api.etcd.RequestParser.parse;
+
 import com.google.protobuf.MessageLite;
 import dev.kelvin.api.Exchange;
 import dev.kelvin.api.RequestHandler;
@@ -39,15 +41,15 @@ final class ClusterService {
   Map<String, Call.Method> methods() {
     return Map.of(
         "MemberList",
-        (in, call) -> list(MemberListRequest.parseFrom(in), call),
+        (in, call) -> list(parse(MemberListRequest.parser(), in), call),
         "MemberAdd",
-        (in, call) -> add(MemberAddRequest.parseFrom(in), call),
+        (in, call) -> add(parse(MemberAddRequest.parser(), in), call),
         "MemberRemove",
-        (in, call) -> remove(MemberRemoveRequest.parseFrom(in), call),
+        (in, call) -> remove(parse(MemberRemoveRequest.parser(), in), call),
         "MemberUpdate",
-        (in, call) -> update(MemberUpdateRequest.parseFrom(in), call),
+        (in, call) -> update(parse(MemberUpdateRequest.parser(), in), call),
         "MemberPromote",
-        (in, call) -> promote(MemberPromoteRequest.parseFrom(in), call));
+        (in, call) -> promote(parse(MemberPromoteRequest.parser(), in), call));
   }
 
   private void list(MemberListRequest request, Exchange exchange) {

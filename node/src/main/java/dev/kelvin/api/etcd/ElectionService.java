@@ -1,5 +1,7 @@
 package dev.kelvin.api.etcd;
 
+import static dev.kelvin.api.etcd.RequestParser.parse;
+
 import dev.kelvin.api.ElectionRequests;
 import dev.kelvin.proto.v3electionpb.CampaignRequest;
 import dev.kelvin.proto.v3electionpb.LeaderRequest;
@@ -25,13 +27,13 @@ final class ElectionService {
   Map<String, Call.Method> methods() {
     return Map.of(
         "Campaign",
-        (in, call) -> elections.campaign(CampaignRequest.parseFrom(in), call),
+        (in, call) -> elections.campaign(parse(CampaignRequest.parser(), in), call),
         "Proclaim",
-        (in, call) -> elections.proclaim(ProclaimRequest.parseFrom(in), call),
+        (in, call) -> elections.proclaim(parse(ProclaimRequest.parser(), in), call),
         "Leader",
-        (in, call) -> elections.leader(LeaderRequest.parseFrom(in), call),
+        (in, call) -> elections.leader(parse(LeaderRequest.parser(), in), call),
         "Resign",
-        (in, call) -> elections.resign(ResignRequest.parseFrom(in), call));
+        (in, call) -> elections.resign(parse(ResignRequest.parser(), in), call));
   }
 
   Map<String, ServerCallHandler<byte[], byte[]>> streams() {

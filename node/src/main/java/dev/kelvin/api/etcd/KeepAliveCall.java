@@ -1,5 +1,7 @@
 package dev.kelvin.api.etcd;
 
+import static dev.kelvin.api.etcd.RequestParser.parse;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kelvin.api.Access;
 import dev.kelvin.api.InnerExchange;
@@ -89,7 +91,7 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
   @Override
   public void onMessage(byte[] message) {
     try {
-      unchecked.add(LeaseKeepAliveRequest.parseFrom(message).getID());
+      unchecked.add(parse(LeaseKeepAliveRequest.parser(), message).getID());
     } catch (InvalidProtocolBufferException e) {
       end(ApiError.UNREADABLE);
       return;

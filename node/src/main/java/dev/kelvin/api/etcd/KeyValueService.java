@@ -1,5 +1,7 @@
 package dev.kelvin.api.etcd;
 
+import static dev.kelvin.api.etcd.RequestParser.parse;
+
 import com.google.protobuf.MessageLite;
 import dev.kelvin.api.Exchange;
 import dev.kelvin.api.ForwardingExchange;
@@ -39,11 +41,11 @@ final class KeyValueService {
   Map<String, Call.Method> methods() {
     return Map.of(
         "Set",
-        (in, call) -> set(SetRequest.parseFrom(in), call),
+        (in, call) -> set(parse(SetRequest.parser(), in), call),
         "Get",
-        (in, call) -> get(GetRequest.parseFrom(in), call),
+        (in, call) -> get(parse(GetRequest.parser(), in), call),
         "Delete",
-        (in, call) -> delete(DeleteRequest.parseFrom(in), call));
+        (in, call) -> delete(parse(DeleteRequest.parser(), in), call));
   }
 
   private void set(SetRequest request, Exchange call) {

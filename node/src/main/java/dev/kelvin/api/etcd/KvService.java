@@ -1,8 +1,9 @@
 package dev.kelvin.api.etcd;
 
+import static dev.kelvin.api.etcd.RequestParser.parse;
+import static dev.kelvin.api.etcd.RequestParser.parseWrite;
+
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Parser;
-import com.google.protobuf.UnsafeByteOperations;
 import dev.kelvin.api.Exchange;
 import dev.kelvin.api.LargeTransactions;
 import dev.kelvin.api.RequestHandler;
@@ -42,28 +43,19 @@ final class KvService {
   Map<String, Call.Method> methods() {
     return Map.of(
         "Range",
-        (in, call) -> requests.range(RangeRequest.parseFrom(in), call),
+        (in, call) -> requests.range(parse(RangeRequest.parser(), in), call),
         "Put",
-        (in, call) -> requests.put(parse(PutRequest.parser(), in), in, call),
+        (in, call) -> parseWrite(PutRequest.parser(), in, call, requests::put),
         "DeleteRange",
-        (in, call) -> requests.delete(DeleteRangeRequest.parseFrom(in), in, call),
+        (in, call) -> parseWrite(DeleteRangeRequest.parser(), in, call, requests::delete),
         "Txn",
         (in, call) -> transactions.admit(in, call, held -> Call.handle(this::txn, TXN, in, held)),
         "Compact",
-        (in, call) -> requests.compact(CompactionRequest.parseFrom(in), in, call));
+        (in, call) -> parseWrite(CompactionRequest.parser(), in, call, requests::compact));
   }
 
   private void txn(byte[] request, Exchange exchange) throws InvalidProtocolBufferException {
-    requests.txn(parse(TxnRequest.parser(), request), request, exchange);
-  }
-
-  /** Keys and values are views of the request's bytes, so that a large value is not held twice. */
-  private static <T> T parse(Parser<T> parser, byte[] bytes) throws InvalidProtocolBufferException {
-    var in = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
-    in.enableAliasing(true);
-    var request = parser.parseFrom(in);
-    in.checkLastTagWas(0);
-    return request;
+    parseWrite(TxnRequest.parser(), request, exchange, requests::txn);
   }
 
   Map<String, ServerCallHandler<byte[], byte[]>> streams() {

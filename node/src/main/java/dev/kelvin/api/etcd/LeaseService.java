@@ -1,5 +1,8 @@
 package dev.kelvin.api.etcd;
 
+import static dev.kelvin.api.etcd.RequestParser.parse;
+import static dev.kelvin.api.etcd.RequestParser.parseWrite;
+
 import dev.kelvin.api.LeaseRequests;
 import dev.kelvin.api.MemoryBudget;
 import dev.kelvin.api.RequestHandler;
@@ -43,13 +46,13 @@ final class LeaseService {
   Map<String, Call.Method> methods() {
     return Map.of(
         "LeaseGrant",
-        (in, call) -> leases.grant(LeaseGrantRequest.parseFrom(in), call),
+        (in, call) -> leases.grant(parse(LeaseGrantRequest.parser(), in), call),
         "LeaseRevoke",
-        (in, call) -> leases.revoke(LeaseRevokeRequest.parseFrom(in), in, call),
+        (in, call) -> parseWrite(LeaseRevokeRequest.parser(), in, call, leases::revoke),
         "LeaseTimeToLive",
-        (in, call) -> leases.timeToLive(LeaseTimeToLiveRequest.parseFrom(in), call),
+        (in, call) -> leases.timeToLive(parse(LeaseTimeToLiveRequest.parser(), in), call),
         "LeaseLeases",
-        (in, call) -> leases.leases(LeaseLeasesRequest.parseFrom(in), call));
+        (in, call) -> leases.leases(parse(LeaseLeasesRequest.parser(), in), call));
   }
 
   Map<String, ServerCallHandler<byte[], byte[]>> streams() {

@@ -1,5 +1,7 @@
 package dev.kelvin.api.etcd;
 
+import static dev.kelvin.api.etcd.RequestParser.parse;
+
 import dev.kelvin.api.LockRequests;
 import dev.kelvin.proto.v3lockpb.LockRequest;
 import dev.kelvin.proto.v3lockpb.UnlockRequest;
@@ -16,8 +18,8 @@ final class LockService {
   Map<String, Call.Method> methods() {
     return Map.of(
         "Lock",
-        (in, call) -> locks.lock(LockRequest.parseFrom(in), call),
+        (in, call) -> locks.lock(parse(LockRequest.parser(), in), call),
         "Unlock",
-        (in, call) -> locks.unlock(UnlockRequest.parseFrom(in), call));
+        (in, call) -> locks.unlock(parse(UnlockRequest.parser(), in), call));
   }
 }

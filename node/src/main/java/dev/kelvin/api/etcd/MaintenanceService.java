@@ -1,5 +1,8 @@
 package dev.kelvin.api.etcd;
 
+import static dev.kelvin.api.etcd.RequestParser.parse;
+import static dev.kelvin.api.etcd.RequestParser.parseWrite;
+
 import com.google.protobuf.MessageLite;
 import dev.kelvin.api.EtcdVersion;
 import dev.kelvin.api.Exchange;
@@ -47,23 +50,23 @@ final class MaintenanceService {
   Map<String, Call.Method> methods() {
     return Map.of(
         "Status",
-        (in, call) -> answer(StatusRequest.parseFrom(in), call, true, this::status),
+        (in, call) -> answer(parse(StatusRequest.parser(), in), call, true, this::status),
         "Alarm",
-        (in, call) -> requests.alarm(AlarmRequest.parseFrom(in), in, call),
+        (in, call) -> parseWrite(AlarmRequest.parser(), in, call, requests::alarm),
         "Defragment",
-        (in, call) -> answer(DefragmentRequest.parseFrom(in), call, false, this::defragment),
+        (in, call) -> answer(parse(DefragmentRequest.parser(), in), call, false, this::defragment),
         "Downgrade",
         (in, call) -> {
-          var request = DowngradeRequest.parseFrom(in);
+          var request = parse(DowngradeRequest.parser(), in);
           carryOut(request, call, false, () -> downgrade(request, call));
         },
         "Hash",
-        (in, call) -> requests.hash(HashRequest.parseFrom(in), call),
+        (in, call) -> requests.hash(parse(HashRequest.parser(), in), call),
         "HashKV",
-        (in, call) -> requests.hash(HashKVRequest.parseFrom(in), call),
+        (in, call) -> requests.hash(parse(HashKVRequest.parser(), in), call),
         "MoveLeader",
         (in, call) -> {
-          var request = MoveLeaderRequest.parseFrom(in);
+          var request = parse(MoveLeaderRequest.parser(), in);
           carryOut(request, call, false, () -> moveLeader(request, call));
         });
   }

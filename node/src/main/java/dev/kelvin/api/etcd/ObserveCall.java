@@ -1,5 +1,7 @@
 package dev.kelvin.api.etcd;
 
+import static dev.kelvin.api.etcd.RequestParser.parse;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kelvin.api.ElectionObserver;
 import dev.kelvin.api.ElectionRequests;
@@ -43,7 +45,7 @@ final class ObserveCall extends ServerStreamCall implements ElectionObserver.Aud
 
   @Override
   void begin(byte[] message) throws InvalidProtocolBufferException {
-    observation = elections.observe(LeaderRequest.parseFrom(message), this);
+    observation = elections.observe(parse(LeaderRequest.parser(), message), this);
     observation.begin();
   }
 

@@ -1,5 +1,7 @@
 package dev.kelvin.api.etcd;
 
+import static dev.kelvin.api.etcd.RequestParser.parse;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kelvin.api.RangePages;
 import dev.kelvin.api.RequestHandler;
@@ -42,7 +44,7 @@ final class RangeStreamCall extends ServerStreamCall implements RangePages.Audie
 
   @Override
   void begin(byte[] message) throws InvalidProtocolBufferException {
-    parts = new RangePages(requests, RangeRequest.parseFrom(message), answers::header, this);
+    parts = new RangePages(requests, parse(RangeRequest.parser(), message), answers::header, this);
     parts.begin();
   }
 

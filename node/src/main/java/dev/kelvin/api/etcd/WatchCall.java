@@ -1,5 +1,6 @@
 package dev.kelvin.api.etcd;
 
+import static dev.kelvin.api.etcd.RequestParser.parse;
 import static dev.kelvin.watch.WatchRequest.UNASKED_PART_BYTES;
 
 import com.google.protobuf.ByteString;
@@ -83,7 +84,7 @@ final class WatchCall extends ServerCall.Listener<byte[]>
   @Override
   public void onMessage(byte[] message) {
     try {
-      handle(WatchRequest.parseFrom(message));
+      handle(parse(WatchRequest.parser(), message));
     } catch (InvalidProtocolBufferException e) {
       end(ApiError.UNREADABLE);
     }
