@@ -46,6 +46,8 @@ final class OptionParser {
   /** Minimum number of heartbeats in an election timeout, as in etcd. */
   private static final int HEARTBEATS_PER_ELECTION = 5;
 
+  private static final int MAX_ELECTION_SECONDS = 60;
+
   private static final long KIB = 1024;
   private static final long MIB = 1024 * KIB;
   private static final long GIB = 1024 * MIB;
@@ -164,8 +166,11 @@ final class OptionParser {
   }
 
   private ReplicationSettings replication() {
-    var heartbeat = get(ServerOption.HEARTBEAT_INTERVAL, OptionParser::ticks);
-    var election = get(ServerOption.ELECTION_TIMEOUT, OptionParser::ticks);
+    var heartbeat =
+        get(
+            ServerOption.HEARTBEAT_INTERVAL,
+            text -> ticks(text, MAX_ELECTION_SECONDS / HEARTBEATS_PER_ELECTION));
+    var election = get(ServerOption.ELECTION_TIMEOUT, text -> ticks(text, MAX_ELECTION_SECONDS));
     if (election.toMillis() < HEARTBEATS_PER_ELECTION * heartbeat.toMillis()) {
       throw new OptionException(
           spelling(ServerOption.ELECTION_TIMEOUT)
@@ -402,12 +407,12 @@ final class OptionParser {
     return duration;
   }
 
-  private static Duration ticks(String text) {
+  private static Duration ticks(String text, int maxSeconds) {
     var duration = duration(text);
     if (duration.compareTo(ReplicationSettings.TICK) < 0
-        || duration.compareTo(Duration.ofMinutes(1)) > 0
+        || duration.compareTo(Duration.ofSeconds(maxSeconds)) > 0
         || duration.toMillis() % ReplicationSettings.TICK.toMillis() != 0) {
-      throw new IllegalArgumentException("must be a multiple of 10ms, up to 1m");
+      throw new IllegalArgumentException("must be a multiple of 10ms, up to " + maxSeconds + "s");
     }
     return duration;
   }

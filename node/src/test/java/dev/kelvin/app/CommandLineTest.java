@@ -460,7 +460,7 @@ class CommandLineTest {
         "--join=a | --join: must be HOST:PORT, got \"a\"",
         "--heartbeat-interval=100 | --heartbeat-interval: must be a duration like 100ms or 1s"
             + " (units: ms, s, m, h), got \"100\"",
-        "--heartbeat-interval=15ms | --heartbeat-interval: must be a multiple of 10ms, up to 1m,"
+        "--heartbeat-interval=15ms | --heartbeat-interval: must be a multiple of 10ms, up to 12s,"
             + " got \"15ms\"",
         "--election-timeout=400ms | --election-timeout: must be at least 5 times"
             + " --heartbeat-interval, got 400ms and 100ms",
