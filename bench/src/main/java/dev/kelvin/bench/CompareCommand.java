@@ -46,6 +46,7 @@ final class CompareCommand {
               Section.LARGE.option(),
               Section.LISTS.option(),
               Section.CHURN.option(),
+              Section.LARGE_VALUES.option(),
               Section.TEN_MILLION.option(),
               Section.LOGINS.option(),
               Section.API_SERVER.option(),
@@ -208,6 +209,12 @@ final class CompareCommand {
       Churn.run(etcds, kelvins, rounds, verdicts, out);
       etcds.close();
       kelvins.close();
+    }
+    if (alone == Section.LARGE_VALUES) {
+      try (var etcds = found(new EtcdCluster(etcd, data.resolve("etcd-values")));
+          var kelvins = found(new KelvinCluster(kelvin, data.resolve("kelvin-values")))) {
+        LargeValues.run(etcds, kelvins, rounds, verdicts, out);
+      }
     }
     if (alone == Section.API_SERVER) {
       var etcds = found(new EtcdCluster(etcd, data.resolve("etcd-objects")));

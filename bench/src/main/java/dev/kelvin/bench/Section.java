@@ -11,6 +11,7 @@ enum Section {
   LARGE("--only-large", "Requests that touch a million keys", LargeRequests.DESCRIPTION),
   LISTS("--only-lists", "Lists of a million keys", WholeLists.DESCRIPTION),
   CHURN("--only-churn", "Short ranges after many changes", Churn.DESCRIPTION),
+  LARGE_VALUES("--only-large-values", "Large values", LargeValues.DESCRIPTION),
   TEN_MILLION("--only-ten-million", "Ten million keys", TenMillion.DESCRIPTION),
   LOGINS("--only-logins", "Ten thousand logins at once", Logins.DESCRIPTION),
   API_SERVER("--only-api-server", "Behind a Kubernetes API server", KubernetesObjects.DESCRIPTION),
