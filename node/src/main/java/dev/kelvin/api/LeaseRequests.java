@@ -89,7 +89,7 @@ public final class LeaseRequests {
   }
 
   /**
-   * @param payload the request's bytes, as received; kept, not copied
+   * @param payload the encoded request; kept, not copied
    */
   public void revoke(LeaseRevokeRequest request, byte[] payload, Exchange exchange) {
     requests.propose(CommandKind.LEASE_REVOKE, request, payload, null, exchange);

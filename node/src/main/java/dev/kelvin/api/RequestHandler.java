@@ -193,7 +193,7 @@ public final class RequestHandler {
   }
 
   /**
-   * @param payload the request's bytes, as received; kept, not copied
+   * @param payload the encoded request; kept, not copied
    */
   public void put(PutRequest request, byte[] payload, Exchange exchange) {
     long cost = SpaceQuota.cost(request);
@@ -236,7 +236,7 @@ public final class RequestHandler {
   }
 
   /**
-   * @param payload the request's bytes, as received; kept, not copied
+   * @param payload the encoded request; kept, not copied
    */
   public void delete(DeleteRangeRequest request, byte[] payload, Exchange exchange) {
     proposeReading(
@@ -253,7 +253,7 @@ public final class RequestHandler {
    * Carries out a transaction. One that only reads ranges of keys is a linearizable read, so that
    * writes do not wait for it. All others go through the log, in batches.
    *
-   * @param payload the request's bytes, as received; kept, not copied
+   * @param payload the encoded request; kept, not copied
    */
   public void txn(TxnRequest request, byte[] payload, Exchange exchange) {
     var fault = RequestChecks.txn(request, limits.maxTxnOps());
@@ -327,7 +327,7 @@ public final class RequestHandler {
   /**
    * Compacts the history. A physical compaction is answered when this node has removed the rows.
    *
-   * @param payload the request's bytes, as received; kept, not copied
+   * @param payload the encoded request; kept, not copied
    */
   public void compact(CompactionRequest request, byte[] payload, Exchange exchange) {
     var answered =
@@ -339,7 +339,7 @@ public final class RequestHandler {
   }
 
   /**
-   * @param payload the request's bytes, as received; kept, not copied
+   * @param payload the encoded request; kept, not copied
    */
   public void alarm(AlarmRequest request, byte[] payload, Exchange exchange) {
     if (request.getAction() == AlarmRequest.AlarmAction.GET) {

@@ -79,7 +79,7 @@ final class Alarms {
   private static boolean changes(Command command) throws InvalidProtocolBufferException {
     return switch (command.kind()) {
       case PUT, TIMED_PUT, DELETE_RANGE, COMPACT, LEASE_GRANT, LEASE_REVOKE, LEASE_EXPIRE -> true;
-      case TXN -> !ReadOnlyTxn.onlyReads(TxnRequest.parseFrom(command.payload()));
+      case TXN -> !ReadOnlyTxn.onlyReads(Payloads.parse(TxnRequest.parser(), command.payload()));
       case LEASE_CHECKPOINT, ALARM, MEMBER, AUTH -> false;
     };
   }

@@ -2,6 +2,7 @@ package dev.kelvin.store;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import dev.kelvin.auth.AuthChanges;
 import dev.kelvin.auth.AuthState;
@@ -153,7 +154,8 @@ final class Applier {
                 checkpoint(LeaseCommand.Checkpoint.decode(command.payload()), term);
             case ALARM -> alarm(parse(AlarmRequest.parser(), command));
             case MEMBER -> member(command.payload().toByteArray());
-            case AUTH -> changeUsers(parse(AuthCommand.parser(), command));
+            // Parts of it are stored, and other releases store their unknown fields, too.
+            case AUTH -> changeUsers(AuthCommand.parseFrom(command.payload()));
           };
       leases.settle();
       if (changes > 0) {
@@ -165,14 +167,9 @@ final class Applier {
     }
   }
 
-  /** Parses a request. Its keys and values are views of the entry's data, not copies. */
-  private static <T> T parse(Parser<T> parser, Command command)
+  private static <M extends Message> M parse(Parser<M> parser, Command command)
       throws InvalidProtocolBufferException {
-    var bytes = command.payload().newCodedInput();
-    bytes.enableAliasing(true);
-    var request = parser.parseFrom(bytes);
-    bytes.checkLastTagWas(0);
-    return request;
+    return Payloads.parse(parser, command.payload());
   }
 
   /** The store's revision, including the changes that the current request has made so far. */

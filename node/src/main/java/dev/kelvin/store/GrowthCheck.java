@@ -30,7 +30,7 @@ public final class GrowthCheck {
   static boolean adds(Command command) throws InvalidProtocolBufferException {
     return switch (command.kind()) {
       case PUT, TIMED_PUT, LEASE_GRANT -> true;
-      case TXN -> adds(TxnRequest.parseFrom(command.payload()));
+      case TXN -> adds(Payloads.parse(TxnRequest.parser(), command.payload()));
       case DELETE_RANGE,
           COMPACT,
           MEMBER,

@@ -40,10 +40,7 @@ public record PutWithTtl(long seconds, PutRequest put) {
     if (payload.size() < HEADER) {
       throw new InvalidProtocolBufferException("shorter than its header");
     }
-    var bytes = payload.substring(HEADER).newCodedInput();
-    bytes.enableAliasing(true);
-    var put = PutRequest.parser().parseFrom(bytes);
-    bytes.checkLastTagWas(0);
+    var put = Payloads.parse(PutRequest.parser(), payload.substring(HEADER));
     return new PutWithTtl(payload.asReadOnlyByteBuffer().getLong(), put);
   }
 

@@ -19,8 +19,8 @@ import io.grpc.ServerCallHandler;
 import java.util.Map;
 
 /**
- * The service {@code etcdserverpb.KV}. The log gets the bytes of a write as they arrived. The write
- * is still parsed completely before, because every member must be able to parse what is in the log.
+ * The service {@code etcdserverpb.KV}. A write is parsed completely before it is proposed, because
+ * every member must be able to parse what is in the log.
  */
 final class KvService {
   private static final String TXN = KVGrpc.getTxnMethod().getFullMethodName();
