@@ -1,5 +1,6 @@
 package dev.kelvin.bench;
 
+import dev.kelvin.client.Endpoint;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Invocation;
@@ -69,6 +70,26 @@ public final class Bench {
         VerifyCommand.COMMAND,
         CompareCommand.COMMAND,
         DiskUseCommand.COMMAND);
+  }
+
+  /** Reads and checks {@link #ENDPOINTS}. */
+  static List<String> endpoints(Given given) {
+    var endpoints = given.list(ENDPOINTS.name());
+    try {
+      Endpoint.parseList(String.join(",", endpoints));
+    } catch (IllegalArgumentException e) {
+      throw new UsageException(ENDPOINTS.name() + ": " + e.getMessage());
+    }
+    return endpoints;
+  }
+
+  /** Reads an option whose number has a lower limit. */
+  static int atLeast(Given given, String option, int least) {
+    int number = given.integer(option);
+    if (number < least) {
+      throw new UsageException(option + ": must be at least " + least + ", got " + number);
+    }
+    return number;
   }
 
   /** Removes a shutdown hook whose work is done. */

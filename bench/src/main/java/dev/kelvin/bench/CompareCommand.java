@@ -139,14 +139,14 @@ final class CompareCommand {
 
   private Verdicts compare(Path etcd, Path kelvin, Path data)
       throws IOException, InterruptedException {
-    int rounds = given.integer("--rounds");
+    int rounds = Bench.atLeast(given, "--rounds", 1);
     var firstWarmUp = given.seconds("--first-warm-up");
     var settings =
         new Comparison.Settings(
             rounds,
-            given.integer("--clients"),
-            given.integer("--connections"),
-            given.integer("--keys"),
+            Bench.atLeast(given, "--clients", 1),
+            Bench.atLeast(given, "--connections", 1),
+            Bench.atLeast(given, "--keys", 1),
             16,
             given.integer("--value-size"),
             firstWarmUp,

@@ -1,19 +1,24 @@
 package dev.kelvin.bench;
 
 import dev.kelvin.checker.client.TokenHeader;
+import dev.kelvin.client.Endpoint;
 import dev.kelvin.tls.ChannelSecurity;
 import dev.kelvin.tls.ClientTls;
-import io.grpc.ChannelCredentials;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
@@ -30,31 +35,34 @@ final class Connections implements AutoCloseable {
       new NioEventLoopGroup(EVENT_LOOPS, new DefaultThreadFactory("bench-io", true));
   private final List<ManagedChannel> channels = new ArrayList<>();
 
-  /** Connections without TLS. */
+  /** Connections without a certificate or a user. */
   Connections(List<String> endpoints, int count) {
     this(endpoints, count, Optional.empty(), "");
   }
 
   /**
-   * @param endpoints {@code host:port}, with or without {@code http://}
+   * @param endpoints as for {@link Endpoint#parse(String)}
    * @param count the number of connections; at least one
-   * @param tls empty for connections without TLS
+   * @param tls if it is empty, only endpoints with {@code https://} use TLS, with Java's CAs
    * @param token the token of a user; empty for none
    */
   Connections(List<String> endpoints, int count, Optional<ClientTls> tls, String token) {
     for (int i = 0; i < count; i++) {
-      channels.add(open(endpoints.get(i % endpoints.size()), ChannelSecurity.of(tls), token));
+      channels.add(open(Endpoint.parse(endpoints.get(i % endpoints.size())), tls, token));
     }
   }
 
-  private ManagedChannel open(String endpoint, ChannelCredentials credentials, String token) {
-    String address = endpoint.replaceFirst("^http://", "");
-    int colon = address.lastIndexOf(':');
-    if (colon <= 0) {
-      throw new IllegalArgumentException("endpoint '" + endpoint + "' is not host:port");
+  private static Optional<ClientTls> javaDefaults() {
+    try {
+      return Optional.of(ClientTls.of(Optional.empty(), Optional.empty()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    int port = Integer.parseInt(address.substring(colon + 1));
-    var server = new InetSocketAddress(address.substring(0, colon), port);
+  }
+
+  private ManagedChannel open(Endpoint endpoint, Optional<ClientTls> tls, String token) {
+    var credentials = ChannelSecurity.of(endpoint.tls() && tls.isEmpty() ? javaDefaults() : tls);
+    var server = new InetSocketAddress(endpoint.host(), endpoint.port());
     var channel =
         NettyChannelBuilder.forAddress(server, credentials)
             .eventLoopGroup(loops)
@@ -66,6 +74,21 @@ final class Connections implements AutoCloseable {
       channel.intercept(TokenHeader.with(token));
     }
     return channel.build();
+  }
+
+  /** Waits until each connection is open or has failed, but no longer than {@code limit}. */
+  void awaitOpen(Duration limit) throws InterruptedException {
+    long end = System.nanoTime() + limit.toNanos();
+    channels.forEach(channel -> channel.getState(true));
+    for (var channel : channels) {
+      for (var state : List.of(ConnectivityState.IDLE, ConnectivityState.CONNECTING)) {
+        var left = new CountDownLatch(1);
+        channel.notifyWhenStateChanged(state, left::countDown);
+        if (!left.await(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+          return;
+        }
+      }
+    }
   }
 
   ManagedChannel get(int i) {

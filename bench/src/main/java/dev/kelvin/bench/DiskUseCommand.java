@@ -73,7 +73,7 @@ final class DiskUseCommand {
   private DiskUseCommand(Given given, PrintWriter out) {
     this.given = given;
     this.out = out;
-    keys = given.integer("--keys");
+    keys = Bench.atLeast(given, "--keys", 1);
     valueLength = given.integer("--value-size");
     clients = given.integer("--clients");
     rate = given.integer("--rate");
@@ -84,7 +84,7 @@ final class DiskUseCommand {
     if (!given.has("--data-dir")) {
       throw new UsageException("--data-dir is needed: of the node that the first endpoint is");
     }
-    var endpoints = given.list("--endpoints");
+    var endpoints = Bench.endpoints(given);
     var threads = new ArrayList<Thread>();
     try (var connections = new Connections(endpoints, endpoints.size())) {
       for (int i = 0; i < clients; i++) {

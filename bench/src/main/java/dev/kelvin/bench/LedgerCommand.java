@@ -33,12 +33,12 @@ final class LedgerCommand {
   private LedgerCommand() {}
 
   private static int run(Given given, PrintWriter out) throws IOException, InterruptedException {
-    var endpoints = given.list("--endpoints");
+    var endpoints = Bench.endpoints(given);
     var acknowledged = new LongAdder();
     var plan =
         new SteadyWriters.Plan(
             ROOT + Long.toString(System.currentTimeMillis(), 36) + "/",
-            given.integer("--writers"),
+            Bench.atLeast(given, "--writers", 1),
             Duration.ofMillis(given.number("--interval")),
             Duration.ofMillis(given.number("--attempt")),
             Duration.ofMillis(given.number("--patience")));

@@ -13,6 +13,7 @@ import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
 import dev.kelvin.tls.ClientTls;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -46,27 +47,32 @@ final class LoadCommand {
           .with(TlsOptions.ALL.toArray(Option[]::new))
           .with(UserOptions.ALL.toArray(Option[]::new));
 
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+
   private LoadCommand() {}
 
-  private static int run(Given given, PrintWriter out) {
+  private static int run(Given given, PrintWriter out) throws InterruptedException {
+    int keys = Bench.atLeast(given, "--keys", 1);
+    double rate = given.decimal("--rate");
     var plan =
         new Load.Plan(
             op(given.parameter(0)),
-            given.integer("--keys"),
-            given.integer("--key-size"),
+            keys,
+            Bench.atLeast(given, "--key-size", Template.shortestKeyBytes(keys)),
             given.integer("--value-size"),
-            given.integer("--clients"),
-            given.decimal("--rate"),
+            Bench.atLeast(given, "--clients", rate > 0 ? 0 : 1),
+            rate,
             given.seconds("--warm-up"),
             given.seconds("--duration"),
-            given.list("--server-pids").stream()
-                .map(pid -> Given.number("--server-pids", pid))
-                .toList());
-    var endpoints = given.list("--endpoints");
+            given.list("--server-pids").stream().map(LoadCommand::pid).toList());
+    var endpoints = Bench.endpoints(given);
     var tls = TlsOptions.read(given, System.getenv(), "");
     var token = token(endpoints, tls, UserOptions.read(given, System.getenv()));
     LoadResult result;
-    try (var open = new Connections(endpoints, given.integer("--connections"), tls, token)) {
+    try (var open =
+        new Connections(endpoints, Bench.atLeast(given, "--connections", 1), tls, token)) {
+      // Otherwise the start of this program would count as latency of the servers.
+      open.awaitOpen(CONNECT_TIMEOUT);
       result = Load.run(plan, open);
     }
     out.print(given.flag("--json") ? result.json() + "\n" : table(result).text());
@@ -85,6 +91,14 @@ final class LoadCommand {
     } catch (ServerException | NoEndpointException e) {
       throw new UsageException("cannot log in: " + e.getMessage());
     }
+  }
+
+  private static long pid(String text) {
+    long pid = Given.number("--server-pids", text);
+    if (ProcessHandle.of(pid).isEmpty()) {
+      throw new UsageException("--server-pids: this machine has no process " + pid);
+    }
+    return pid;
   }
 
   private static Op op(String text) {

@@ -8,7 +8,7 @@ import org.HdrHistogram.AbstractHistogram;
 /** Measures time and CPU use, beginning with its creation. */
 final class Meter {
   private final List<Long> pids;
-  private final long begin = System.nanoTime();
+  private final long begin;
   private final long serverCpu;
   private final long ownCpu = ownCpuNanos();
 
@@ -18,13 +18,15 @@ final class Meter {
   Meter(List<Long> pids) {
     this.pids = pids;
     this.serverCpu = Proc.cpuNanos(pids);
+    // The clock starts last, because the first reading of CPU times is slow.
+    this.begin = System.nanoTime();
   }
 
   LoadResult result(
       Op op, AbstractHistogram latency, Map<String, Long> errors, long comparisonsLost) {
+    double seconds = (System.nanoTime() - begin) / 1e9;
     long own = ownCpuNanos() - ownCpu;
     long server = pids.isEmpty() ? -1 : Proc.cpuNanos(pids) - serverCpu;
-    double seconds = (System.nanoTime() - begin) / 1e9;
     return new LoadResult(
         op,
         seconds,

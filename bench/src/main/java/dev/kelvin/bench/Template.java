@@ -35,6 +35,11 @@ final class Template {
     this.holes = found.stream().mapToInt(Integer::intValue).toArray();
   }
 
+  /** The least length with which this many keys differ. */
+  static int shortestKeyBytes(int keys) {
+    return Math.max(HOLE.length(), 1 + Integer.toString(keys - 1).length());
+  }
+
   /** The placeholder for a key of this length. */
   static ByteString hole(int keyLength) {
     if (keyLength < HOLE.length()) {

@@ -22,7 +22,7 @@ final class VerifyCommand {
 
   private static int run(Given given, PrintWriter out) throws IOException {
     var file = Path.of(given.parameter(0));
-    var endpoints = given.list("--endpoints");
+    var endpoints = Bench.endpoints(given);
     Map<String, Ledger.Entry> acknowledged = Ledger.read(file);
     if (acknowledged.isEmpty()) {
       throw new IllegalArgumentException(file + " has no acknowledged write");

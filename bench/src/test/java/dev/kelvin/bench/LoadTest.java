@@ -2,25 +2,35 @@ package dev.kelvin.bench;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Against a KV service in this process. */
 class LoadTest {
   private static final int KEYS = 500;
 
+  private final StringWriter printed = new StringWriter();
   @TempDir private Path folder;
   private TinyServer server;
   private Connections connections;
@@ -108,6 +118,44 @@ class LoadTest {
     assertEquals(0, exit);
     assertTrue(out.toString().startsWith("{\"op\":\"fill\","), out.toString());
     assertTrue(out.toString().contains("\"operations\":50,"), out.toString());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--endpoints=localhost",
+        "--endpoints=127.0.0.1:x",
+        "--connections=0",
+        "--clients=0",
+        "--keys=0",
+        "--key-size=5",
+        "--server-pids=99999999"
+      })
+  void aWrongOptionIsAUsageError(String option) {
+    assertEquals(2, put(option));
+  }
+
+  @Test
+  void anHttpsEndpointGetsTlsAndTheMeasurementWaitsForItsAnswer() throws Exception {
+    try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      silent.setSoTimeout(30_000);
+      var endpoint = "--endpoints=https://127.0.0.1:" + silent.getLocalPort();
+      var exit = CompletableFuture.supplyAsync(() -> put(endpoint, "--connections=1"));
+      try (var accepted = silent.accept()) {
+        int tlsHandshake = 22;
+        assertEquals(tlsHandshake, accepted.getInputStream().read());
+        assertThrows(TimeoutException.class, () -> exit.get(3, TimeUnit.SECONDS));
+      }
+      assertEquals(1, exit.get());
+      // Only calls that end within the measurement are counted.
+      assertTrue(printed.toString().contains("UNAVAILABLE"), printed.toString());
+    }
+  }
+
+  private int put(String... options) {
+    var arguments =
+        Stream.concat(Stream.of("load", "put", "--warm-up=0", "--duration=2"), Stream.of(options));
+    return Bench.execute(new PrintWriter(printed), arguments.toArray(String[]::new));
   }
 
   @Test
