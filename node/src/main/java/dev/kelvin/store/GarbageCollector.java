@@ -1,8 +1,10 @@
 package dev.kelvin.store;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
@@ -24,6 +26,9 @@ final class GarbageCollector {
   private final Database database;
   private final int events;
   private final StoreMeter meter;
+
+  /** Buffer for the beginning of an event. Most keys fit into it. */
+  private final byte[] start = new byte[RowFormat.EVENT_HEADER + 256];
 
   /** Revision of the last compaction whose rows are all removed. */
   private volatile long done;
@@ -80,7 +85,7 @@ final class GarbageCollector {
           i < events && batch.size() < PIECE_BYTES && iterator.isValid();
           i++, iterator.next()) {
         var row = iterator.key();
-        removed += remove(batch, RowFormat.event(row, iterator.value()));
+        removed += remove(batch, RowFormat.event(row, head(iterator)));
         mod = RowFormat.eventMod(row);
         sub = RowFormat.eventSub(row) + 1;
       }
@@ -109,6 +114,16 @@ final class GarbageCollector {
     if (finished) {
       done = target;
     }
+  }
+
+  /** Returns the row of an event without the value, which can be long. */
+  private byte[] head(RocksIterator iterator) {
+    int length = iterator.value(start);
+    var head = Arrays.copyOf(start, length - RowFormat.eventPayloadSize(start, length));
+    if (head.length > start.length) {
+      iterator.value(head);
+    }
+    return head;
   }
 
   /** Returns the number of versions that are removed. */

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import dev.kelvin.proto.etcdserverpb.HashKVRequest;
 import dev.kelvin.sim.SimStoreDirectory;
+import java.lang.management.ManagementFactory;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -91,6 +93,27 @@ class GarbageCollectorTest {
         assertFalse(store.hasHousekeeping());
       }
       assertEquals(1, store.meter().removedVersions());
+    }
+  }
+
+  @Test
+  void keysOfAnyLengthLoseTheirOldVersionsWithoutACopyOfTheValues() throws Exception {
+    try (var store = Store.open(directory, StoreConfig.simulated())) {
+      var feed = new Feed(store);
+      int keys = 400;
+      for (int length = 1; length <= keys; length++) {
+        feed.run(put("k".repeat(length), "v".repeat(50_000)));
+        feed.run(put("k".repeat(length), "v"));
+      }
+      feed.run(compaction(store.revision()));
+      var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+      long before = threads.getCurrentThreadAllocatedBytes();
+      while (store.hasHousekeeping()) {
+        store.housekeep();
+      }
+      long bytes = threads.getCurrentThreadAllocatedBytes() - before;
+      assertTrue(bytes < keys * 20_000, bytes + " bytes");
+      assertEquals(keys, rows(store).get((char) RowFormat.HISTORY));
     }
   }
 
