@@ -53,7 +53,13 @@ final class Tape implements StreamObserver<Message> {
   /** Watches that ended, in order. */
   final List<WatchResponse> canceled = new ArrayList<>();
 
-  int progresses;
+  /** Whether {@link #askForProgress} has had no answer yet. */
+  boolean progressDue;
+
+  /** How often the last request for progress was repeated. A slow server answers each time. */
+  private int repeats;
+
+  private WatchResponse lastProgress;
 
   /** Revision of the last event that the first watch, that of the fence, was told of. */
   long fence;
@@ -84,6 +90,25 @@ final class Tape implements StreamObserver<Message> {
 
   void send(WatchRequest request) {
     requests.onNext(request);
+  }
+
+  void askForProgress() {
+    synchronized (monitor) {
+      progressDue = true;
+      repeats = 0;
+    }
+    send(Requests.progress());
+  }
+
+  /** Repeats the request for progress, unless it has an answer. */
+  void askAgain() {
+    synchronized (monitor) {
+      if (!progressDue) {
+        return;
+      }
+      repeats++;
+    }
+    send(Requests.progress());
   }
 
   void stop() {
@@ -124,6 +149,10 @@ final class Tape implements StreamObserver<Message> {
   }
 
   private void note(WatchResponse answer) {
+    if (!progressDue && repeats > 0 && answer.equals(lastProgress)) {
+      repeats--;
+      return;
+    }
     long watch = answer.getWatchId();
     var list = lines.computeIfAbsent(watch, _ -> new ArrayList<>());
     if (answer.getEventsCount() > 0) {
@@ -148,7 +177,8 @@ final class Tape implements StreamObserver<Message> {
     } else if (answer.getCanceled()) {
       canceled.add(answer);
     } else if (watch == ALL) {
-      progresses++;
+      progressDue = false;
+      lastProgress = answer;
     }
   }
 

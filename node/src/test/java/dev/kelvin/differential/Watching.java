@@ -223,21 +223,16 @@ final class Watching {
   }
 
   private void askForProgress(WatchStream stream) {
-    int etcd = stream.etcd.progresses;
-    int kelvin = stream.kelvin.progresses;
+    stream.etcd.askForProgress();
+    stream.kelvin.askForProgress();
     for (int i = 0; i < LIMIT.dividedBy(AGAIN); i++) {
-      if (stream.etcd.progresses == etcd) {
-        stream.etcd.send(Requests.progress());
-      }
-      if (stream.kelvin.progresses == kelvin) {
-        stream.kelvin.send(Requests.progress());
-      }
       if (await(
-          () -> stream.over() || stream.etcd.progresses > etcd && stream.kelvin.progresses > kelvin,
-          AGAIN)) {
+          () -> stream.over() || !stream.etcd.progressDue && !stream.kelvin.progressDue, AGAIN)) {
         coverage.option("WatchRequest.progress_request");
         return;
       }
+      stream.etcd.askAgain();
+      stream.kelvin.askAgain();
     }
   }
 
