@@ -1,6 +1,5 @@
 package dev.kelvin.bench;
 
-import dev.kelvin.client.Endpoint;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Invocation;
@@ -19,9 +18,6 @@ public final class Bench {
     /** Returns the exit code. */
     int run(Given given, PrintWriter out) throws IOException, InterruptedException;
   }
-
-  static final Option ENDPOINTS =
-      Option.value("--endpoints", "HOST:PORT,...", "127.0.0.1:2379", "Servers.").or("--endpoint");
 
   // Options that `load` and `compare` share.
   static final Option CLIENTS =
@@ -70,17 +66,6 @@ public final class Bench {
         VerifyCommand.COMMAND,
         CompareCommand.COMMAND,
         DiskUseCommand.COMMAND);
-  }
-
-  /** Reads and checks {@link #ENDPOINTS}. */
-  static List<String> endpoints(Given given) {
-    var endpoints = given.list(ENDPOINTS.name());
-    try {
-      Endpoint.parseList(String.join(",", endpoints));
-    } catch (IllegalArgumentException e) {
-      throw new UsageException(ENDPOINTS.name() + ": " + e.getMessage());
-    }
-    return endpoints;
   }
 
   /** Reads an option whose number has a lower limit. */

@@ -11,8 +11,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,33 +33,19 @@ final class Connections implements AutoCloseable {
       new NioEventLoopGroup(EVENT_LOOPS, new DefaultThreadFactory("bench-io", true));
   private final List<ManagedChannel> channels = new ArrayList<>();
 
-  /** Connections without a certificate or a user. */
-  Connections(List<String> endpoints, int count) {
-    this(endpoints, count, Optional.empty(), "");
-  }
-
   /**
-   * @param endpoints as for {@link Endpoint#parse(String)}
    * @param count the number of connections; at least one
-   * @param tls if it is empty, only endpoints with {@code https://} use TLS, with Java's CAs
+   * @param tls for the endpoints that have TLS
    * @param token the token of a user; empty for none
    */
-  Connections(List<String> endpoints, int count, Optional<ClientTls> tls, String token) {
+  Connections(List<Endpoint> endpoints, int count, Optional<ClientTls> tls, String token) {
     for (int i = 0; i < count; i++) {
-      channels.add(open(Endpoint.parse(endpoints.get(i % endpoints.size())), tls, token));
-    }
-  }
-
-  private static Optional<ClientTls> javaDefaults() {
-    try {
-      return Optional.of(ClientTls.of(Optional.empty(), Optional.empty()));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      channels.add(open(endpoints.get(i % endpoints.size()), tls, token));
     }
   }
 
   private ManagedChannel open(Endpoint endpoint, Optional<ClientTls> tls, String token) {
-    var credentials = ChannelSecurity.of(endpoint.tls() && tls.isEmpty() ? javaDefaults() : tls);
+    var credentials = ChannelSecurity.of(tls.filter(_ -> endpoint.tls()));
     var server = new InetSocketAddress(endpoint.host(), endpoint.port());
     var channel =
         NettyChannelBuilder.forAddress(server, credentials)

@@ -38,8 +38,8 @@ final class DiskUseCommand {
               (given, out) -> new DiskUseCommand(given, out).run(),
               "Overwrite keys of a running cluster, compact now and then, and print over time what",
               "a node takes on its disk.")
+          .with(Servers.options())
           .with(
-              Bench.ENDPOINTS,
               Option.value("--data-dir", "DIR", "Of the node that the first endpoint is. Needed."),
               Option.value("--keys", "NUMBER", "20000", "Keys to overwrite."),
               Option.value(
@@ -84,9 +84,9 @@ final class DiskUseCommand {
     if (!given.has("--data-dir")) {
       throw new UsageException("--data-dir is needed: of the node that the first endpoint is");
     }
-    var endpoints = Bench.endpoints(given);
+    var servers = Servers.read(given);
     var threads = new ArrayList<Thread>();
-    try (var connections = new Connections(endpoints, endpoints.size())) {
+    try (var connections = servers.connect()) {
       for (int i = 0; i < clients; i++) {
         int client = i;
         threads.add(Thread.ofVirtual().start(() -> write(connections, client)));

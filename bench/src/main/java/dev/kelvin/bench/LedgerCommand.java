@@ -22,8 +22,8 @@ final class LedgerCommand {
               "FILE",
               LedgerCommand::run,
               "Write through failures, and record every acknowledged write in FILE.")
+          .with(Servers.options())
           .with(
-              Bench.ENDPOINTS,
               Option.value("--writers", "NUMBER", "8", "Each with one write at a time."),
               Option.value("--interval", "MILLIS", "0", "Time between a writer's writes."),
               Option.value("--attempt", "MILLIS", "500", "Time that one call may take."),
@@ -33,7 +33,7 @@ final class LedgerCommand {
   private LedgerCommand() {}
 
   private static int run(Given given, PrintWriter out) throws IOException, InterruptedException {
-    var endpoints = Bench.endpoints(given);
+    var servers = Servers.read(given);
     var acknowledged = new LongAdder();
     var plan =
         new SteadyWriters.Plan(
@@ -42,7 +42,7 @@ final class LedgerCommand {
             Duration.ofMillis(given.number("--interval")),
             Duration.ofMillis(given.number("--attempt")),
             Duration.ofMillis(given.number("--patience")));
-    try (var connections = new Connections(endpoints, endpoints.size());
+    try (var connections = servers.connect();
         var ledger = new Ledger(Path.of(given.parameter(0)))) {
       var writing =
           new SteadyWriters(

@@ -1,23 +1,13 @@
 package dev.kelvin.bench;
 
-import dev.kelvin.cli.TlsOptions;
-import dev.kelvin.cli.UserOptions;
-import dev.kelvin.client.Client;
-import dev.kelvin.client.Credentials;
-import dev.kelvin.client.Endpoint;
-import dev.kelvin.client.NoEndpointException;
-import dev.kelvin.client.ServerException;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
-import dev.kelvin.tls.ClientTls;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 
 /** The command {@code load}. It puts load on any etcd v3 endpoints, with one kind of operation. */
 final class LoadCommand {
@@ -28,8 +18,8 @@ final class LoadCommand {
               LoadCommand::run,
               "Load any etcd v3 endpoints with one kind of operation and measure.",
               "OP: put, get (linearizable), sget (serializable), cas, or fill (every key once).")
+          .with(Servers.options())
           .with(
-              Bench.ENDPOINTS,
               Bench.CLIENTS,
               Bench.CONNECTIONS,
               Option.value(
@@ -43,9 +33,7 @@ final class LoadCommand {
                   "--server-pids",
                   "PID,...",
                   "Processes on this machine whose CPU and memory are measured."),
-              Option.flag("--json", "Print one JSON object instead of a table."))
-          .with(TlsOptions.ALL.toArray(Option[]::new))
-          .with(UserOptions.ALL.toArray(Option[]::new));
+              Option.flag("--json", "Print one JSON object instead of a table."));
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
@@ -65,32 +53,14 @@ final class LoadCommand {
             given.seconds("--warm-up"),
             given.seconds("--duration"),
             given.list("--server-pids").stream().map(LoadCommand::pid).toList());
-    var endpoints = Bench.endpoints(given);
-    var tls = TlsOptions.read(given, System.getenv(), "");
-    var token = token(endpoints, tls, UserOptions.read(given, System.getenv()));
     LoadResult result;
-    try (var open =
-        new Connections(endpoints, Bench.atLeast(given, "--connections", 1), tls, token)) {
+    try (var open = Servers.read(given).connect(Bench.atLeast(given, "--connections", 1))) {
       // Otherwise the start of this program would count as latency of the servers.
       open.awaitOpen(CONNECT_TIMEOUT);
       result = Load.run(plan, open);
     }
     out.print(given.flag("--json") ? result.json() + "\n" : table(result).text());
     return result.done() == 0 ? 1 : 0;
-  }
-
-  /** Logs in once for all connections. Returns an empty text if there is no user. */
-  private static String token(
-      List<String> endpoints, Optional<ClientTls> tls, Optional<Credentials> credentials) {
-    if (credentials.isEmpty()) {
-      return "";
-    }
-    var servers = Endpoint.parseList(String.join(",", endpoints), tls.isPresent());
-    try (var client = new Client(servers, Client.PATIENCE, tls, credentials)) {
-      return client.token(null);
-    } catch (ServerException | NoEndpointException e) {
-      throw new UsageException("cannot log in: " + e.getMessage());
-    }
   }
 
   private static long pid(String text) {

@@ -1,6 +1,7 @@
 package dev.kelvin.bench;
 
 import dev.kelvin.checker.process.ServerProcess;
+import dev.kelvin.client.Endpoint;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
@@ -69,12 +70,18 @@ abstract class LocalCluster implements AutoCloseable {
 
   /** Opens such connections for a user with a token. */
   final Connections connect(int count, String token) {
-    return new Connections(endpoints(), count, security.client(), token);
+    return connect(endpoints(), count, token);
   }
 
   /** Opens a connection to the leader. */
   final Connections connectToLeader() {
-    return new Connections(List.of(endpoints().get(leader())), 1, security.client(), "");
+    return connect(List.of(endpoints().get(leader())), 1, "");
+  }
+
+  private Connections connect(List<String> addresses, int count, String token) {
+    var tls = security.client();
+    var endpoints = addresses.stream().map(a -> Endpoint.parse(a, tls.isPresent())).toList();
+    return new Connections(endpoints, count, tls, token);
   }
 
   List<Long> pids() {

@@ -2,8 +2,11 @@ package dev.kelvin.bench;
 
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
+import dev.kelvin.commandline.UsageException;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -16,28 +19,31 @@ final class VerifyCommand {
               VerifyCommand::run,
               "Look for every write that FILE, made by ledger, has as acknowledged.",
               "Each endpoint is asked for everything.")
-          .with(Bench.ENDPOINTS);
+          .with(Servers.options());
 
   private VerifyCommand() {}
 
   private static int run(Given given, PrintWriter out) throws IOException {
     var file = Path.of(given.parameter(0));
-    var endpoints = Bench.endpoints(given);
+    if (!Files.isReadable(file)) {
+      throw new UsageException("cannot read " + file + "; the command ledger writes such a file");
+    }
+    var servers = Servers.read(given);
     Map<String, Ledger.Entry> acknowledged = Ledger.read(file);
     if (acknowledged.isEmpty()) {
-      throw new IllegalArgumentException(file + " has no acknowledged write");
+      throw new UsageException(file + " has no acknowledged write");
     }
     String key = acknowledged.keySet().iterator().next();
     String prefix = key.substring(0, key.indexOf('/', LedgerCommand.ROOT.length()) + 1);
     boolean holds = true;
-    try (var connections = new Connections(endpoints, endpoints.size())) {
-      for (int i = 0; i < endpoints.size(); i++) {
+    try (var connections = servers.connect()) {
+      for (int i = 0; i < connections.size(); i++) {
         var verdict =
             Ledger.verify(acknowledged, Ledger.held(new Reader(connections.get(i)), prefix));
         holds &= verdict.holds();
         out.printf(
             "%s: acknowledged %d, missing %d, different %d, of unknown outcome %d%s%n",
-            endpoints.get(i),
+            servers.endpoints().get(i),
             verdict.acknowledged(),
             verdict.missing(),
             verdict.different(),
@@ -45,6 +51,9 @@ final class VerifyCommand {
             verdict.holds() ? "" : "; for example " + verdict.example());
         out.flush();
       }
+    } catch (StatusRuntimeException e) {
+      System.err.println("kelvin-bench: cannot read the keys: " + e.getMessage());
+      return 1;
     }
     return holds ? 0 : 1;
   }

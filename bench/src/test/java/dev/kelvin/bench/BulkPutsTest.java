@@ -12,7 +12,7 @@ class BulkPutsTest {
   @Test
   void eachNumberIsPutOnce() throws Exception {
     try (var server = new TinyServer();
-        var connections = new Connections(List.of(server.endpoint()), 2)) {
+        var connections = server.connect(2)) {
       int failed =
           BulkPuts.run(
               connections,

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kelvin.checker.process.TestCa;
+import io.grpc.TlsServerCredentials;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -38,7 +40,7 @@ class LoadTest {
   @BeforeEach
   void start() throws IOException {
     server = new TinyServer();
-    connections = new Connections(List.of(server.endpoint()), 2);
+    connections = server.connect(2);
   }
 
   @AfterEach
@@ -152,9 +154,36 @@ class LoadTest {
     }
   }
 
+  @Test
+  void aLedgerIsWrittenAndVerifiedWithAClientCertificate() throws Exception {
+    var ca = new TestCa(folder, "ca");
+    var own = ca.issue("both");
+    var security =
+        TlsServerCredentials.newBuilder()
+            .keyManager(own.certificate().toFile(), own.key().toFile())
+            .trustManager(ca.file().toFile())
+            .clientAuth(TlsServerCredentials.ClientAuth.REQUIRE);
+    try (var secure = new TinyServer(security.build())) {
+      var common =
+          List.of(
+              folder.resolve("ledger").toString(),
+              "--endpoints=" + secure.endpoint(),
+              "--cacert=" + ca.file(),
+              "--cert=" + own.certificate(),
+              "--key=" + own.key());
+      assertEquals(
+          0, execute(common, "ledger", "--duration=1", "--attempt=30000", "--patience=30000"));
+      assertFalse(secure.data.isEmpty());
+      assertEquals(0, execute(common, "verify"), printed::toString);
+    }
+  }
+
   private int put(String... options) {
-    var arguments =
-        Stream.concat(Stream.of("load", "put", "--warm-up=0", "--duration=2"), Stream.of(options));
+    return execute(List.of(options), "load", "put", "--warm-up=0", "--duration=2");
+  }
+
+  private int execute(List<String> last, String... first) {
+    var arguments = Stream.concat(Stream.of(first), last.stream());
     return Bench.execute(new PrintWriter(printed), arguments.toArray(String[]::new));
   }
 

@@ -2,6 +2,7 @@ package dev.kelvin.bench;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.kelvin.client.Endpoint;
 import dev.kelvin.proto.etcdserverpb.AuthGrpc;
 import dev.kelvin.proto.etcdserverpb.AuthenticateRequest;
 import dev.kelvin.proto.etcdserverpb.AuthenticateResponse;
@@ -12,6 +13,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class LoginsTest {
@@ -46,7 +48,9 @@ class LoginsTest {
             .build()
             .start();
     var logins = new Logins(100);
-    try (var connections = new Connections(List.of("127.0.0.1:" + server.getPort()), 2)) {
+    try (var connections =
+        new Connections(
+            List.of(new Endpoint("127.0.0.1", server.getPort())), 2, Optional.empty(), "")) {
       logins.run(connections);
     } finally {
       server.shutdownNow();

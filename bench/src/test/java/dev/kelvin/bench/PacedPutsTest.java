@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,7 +19,7 @@ class PacedPutsTest {
   @BeforeEach
   void start() throws IOException {
     server = new TinyServer();
-    connections = new Connections(List.of(server.endpoint()), 2);
+    connections = server.connect(2);
   }
 
   @AfterEach

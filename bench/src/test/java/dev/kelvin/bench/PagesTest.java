@@ -6,14 +6,13 @@ import com.google.protobuf.ByteString;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PagesTest {
   @Test
   void eachPageBeginsAfterTheLastKeyOfTheOneBefore() throws IOException {
     try (var server = new TinyServer();
-        var connections = new Connections(List.of(server.endpoint()), 1)) {
+        var connections = server.connect(1)) {
       for (int i = 0; i < 3 * Pages.KEYS; i++) {
         var key = ByteString.copyFrom(Template.key(i, 16));
         server.data.put(key.toStringUtf8(), KeyValue.newBuilder().setKey(key).build());

@@ -1,6 +1,7 @@
 package dev.kelvin.bench;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.client.Endpoint;
 import dev.kelvin.proto.etcdserverpb.Compare;
 import dev.kelvin.proto.etcdserverpb.KVGrpc;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
@@ -12,13 +13,17 @@ import dev.kelvin.proto.etcdserverpb.ResponseOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.etcdserverpb.TxnResponse;
 import dev.kelvin.proto.mvccpb.KeyValue;
+import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
+import io.grpc.ServerCredentials;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -30,12 +35,21 @@ final class TinyServer extends KVGrpc.KVImplBase implements AutoCloseable {
   private final Server server;
 
   TinyServer() throws IOException {
+    this(InsecureServerCredentials.create());
+  }
+
+  TinyServer(ServerCredentials security) throws IOException {
     server =
-        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        NettyServerBuilder.forAddress(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), security)
             .directExecutor()
             .addService(this)
             .build()
             .start();
+  }
+
+  Connections connect(int count) {
+    return new Connections(List.of(Endpoint.parse(endpoint())), count, Optional.empty(), "");
   }
 
   String endpoint() {
