@@ -46,8 +46,9 @@ test: jdk ## runs the unit and integration tests, with short forms of sim, chaos
 	@JAVA_HOME="$(JDK)" mvn -B -T 2 verify
 
 compatibility: jdk ## upgrades a cluster of the first release to this build, and takes the upgrade back
-	@JAVA_HOME="$(JDK)" mvn -B -pl node -am verify -Dtest=none -Dit.test=RollingUpgrade \
-	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
+	$(BUILD) -pl node -am
+	@JAVA_HOME="$(JDK)" mvn -B -pl node -am test-compile failsafe:integration-test failsafe:verify \
+	  -Dit.test=RollingUpgrade -Dfailsafe.failIfNoSpecifiedTests=false
 
 sim: jdk ## simulates clusters with faults: SEEDS=1000 clusters, or one again with SEED=n
 	@$(MVN) -pl node -am test-compile
