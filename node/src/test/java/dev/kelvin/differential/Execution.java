@@ -20,9 +20,7 @@ import dev.kelvin.proto.etcdserverpb.WatchRequest;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -40,8 +38,7 @@ final class Execution {
   private final Coverage coverage;
   private final Watching watching;
 
-  /** When leases end, in milliseconds of this process's clock. */
-  private final Map<Long, Long> ends = new HashMap<>();
+  private final LeaseClocks leases = new LeaseClocks();
 
   /** Who asks; empty for nobody. */
   private String user = "";
@@ -120,6 +117,7 @@ final class Execution {
   private Difference exchange(Step.Call step) {
     var toEtcd = resolve(pair.etcd, step.request());
     var toKelvin = resolve(pair.kelvin, step.request());
+    long began = System.nanoTime();
     var fromKelvin = pair.kelvin.begin(step.rpc(), toKelvin, step.path());
     var possible = Deliberate.refusal(toKelvin);
     // What etcd would do is not to be done.
@@ -131,7 +129,9 @@ final class Execution {
     if (!step.path().isEmpty()) {
       coverage.option(step.path());
     }
-    return compare(step, toEtcd, fromEtcd, Server.await(fromKelvin));
+    var answer = Server.await(fromKelvin);
+    leases.called(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
+    return compare(step, toEtcd, fromEtcd, answer);
   }
 
   private Message resolve(Server server, Message message) {
@@ -206,25 +206,21 @@ final class Execution {
   private Difference compare(Step step, Message asked, Message etcd, Message kelvin) {
     var a = Deliberate.without(Normal.of(pair.etcd, etcd), coverage);
     var b = Deliberate.without(Normal.of(pair.kelvin, kelvin), coverage);
-    b = Normal.sameTime(a, Deliberate.without(asked, a, b, coverage));
+    b = leases.sameTime(a, Deliberate.without(asked, a, b, coverage));
     if (!a.equals(b)
         && a instanceof LeaseLeasesResponse c
         && b instanceof LeaseLeasesResponse d
         && c.getHeader().equals(d.getHeader())
-        && Deliberate.sameLeases(c, d, ends)) {
+        && Deliberate.sameLeases(c, d, leases.ends)) {
       coverage.met(Deliberate.LEASE_ORDER);
       return null;
     }
     if (a instanceof LeaseGrantResponse granted) {
-      noteEnd(granted.getID(), granted.getTTL());
+      leases.started(granted.getID(), granted.getTTL());
     } else if (a instanceof LeaseKeepAliveResponse renewed) {
-      noteEnd(renewed.getID(), renewed.getTTL());
+      leases.started(renewed.getID(), renewed.getTTL());
     }
     return a.equals(b) ? null : new Difference(step, Symbols.print(a), Symbols.print(b));
-  }
-
-  private void noteEnd(long lease, long seconds) {
-    ends.put(lease, TimeUnit.NANOSECONDS.toMillis(System.nanoTime()) + seconds * 1000);
   }
 
   private Difference watch(Step.Watch step) {

@@ -2,7 +2,6 @@ package dev.kelvin.differential;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import dev.kelvin.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.kelvin.proto.etcdserverpb.Member;
 import dev.kelvin.proto.etcdserverpb.MemberAddResponse;
 import dev.kelvin.proto.etcdserverpb.MemberListResponse;
@@ -107,16 +106,5 @@ final class Normal {
             })
         .replaceAll(" +", " ")
         .strip();
-  }
-
-  /** Seconds left pass while two servers are asked: up to one more or less is the same. */
-  static Message sameTime(Message etcd, Message kelvin) {
-    return etcd instanceof LeaseTimeToLiveResponse a
-            && kelvin instanceof LeaseTimeToLiveResponse b
-            && a.getTTL() >= 0
-            && b.getTTL() >= 0
-            && Math.abs(a.getTTL() - b.getTTL()) <= 1
-        ? b.toBuilder().setTTL(a.getTTL()).build()
-        : kelvin;
   }
 }
