@@ -15,6 +15,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -30,10 +32,16 @@ class CheckRunTest {
       new Patience(Duration.ofMillis(100), Duration.ofMillis(500));
   private static final Duration OUTAGE = Duration.ofMillis(1500);
 
-  /** Requests after which a run is told to end: several rounds of them. */
-  private static final int ENOUGH = 3000;
+  private static final String PREFIX = "check/x/";
+
+  /** A run has at least this many requests. */
+  private static final int REQUESTS = 3000;
+
+  /** A run has at least this many rounds with a put. A pause of the JVM can leave a round empty. */
+  private static final int ROUNDS = KEPT + 3;
 
   private final StringWriter out = new StringWriter();
+  private final Set<String> roundsWithPuts = new HashSet<>();
   private ModelServer server;
 
   private int run(ModelServer.Fault fault) throws InterruptedException {
@@ -41,16 +49,27 @@ class CheckRunTest {
     server =
         new ModelServer(
             (server, request, number) -> {
-              if (number == ENOUGH) {
+              if (request instanceof Request.Put put) {
+                roundsWithPuts.add(roundPrefix(put));
+              }
+              if (enough(number)) {
                 run.get().end();
               }
               return fault.answer(server, request, number);
             });
     var plan =
         new CheckRun.Plan(
-            "check/x/", 6, 20_000, Duration.ofMillis(50), KEPT, PATIENCE, Duration.ofMillis(100));
+            PREFIX, 6, 20_000, Duration.ofMillis(50), KEPT, PATIENCE, Duration.ofMillis(100));
     run.set(new CheckRun(plan, (_, _) -> server, new PrintWriter(out)));
     return run.get().run();
+  }
+
+  private boolean enough(int requests) {
+    return requests >= REQUESTS && roundsWithPuts.size() >= ROUNDS;
+  }
+
+  private static String roundPrefix(Request.Put put) {
+    return put.key().substring(0, put.key().indexOf('-'));
   }
 
   private void found(int status, String what) {
@@ -80,7 +99,7 @@ class CheckRunTest {
                 server.carryOut(late.remove());
               }
               if (!(request instanceof Request.Range) && number % 30 == 0) {
-                switch (number % 4) {
+                switch (number / 30 % 3) {
                   case 0 -> server.carryOut(request);
                   case 1 -> late.add(request);
                   default -> {}
@@ -129,11 +148,10 @@ class CheckRunTest {
     int status =
         run(
             (server, request, _) -> {
-              if (request instanceof Request.Put put
-                  && put.key().startsWith("check/x/00000002")
-                  && !lost.getAndSet(true)) {
-                server.carryOut(
-                    new Request.DeleteRange("check/x/00000001", "check/x/00000002", false));
+              if (request instanceof Request.Put put && !lost.get()) {
+                long keys = server.keys();
+                server.carryOut(new Request.DeleteRange(PREFIX, roundPrefix(put), false));
+                lost.set(server.keys() < keys);
               }
               return server.carryOut(request);
             });
@@ -222,7 +240,7 @@ class CheckRunTest {
     found(
         run(
             (server, request, number) ->
-                number >= ENOUGH ? new Unknown("gone") : server.carryOut(request)),
+                enough(number) ? new Unknown("gone") : server.carryOut(request)),
         "no answer");
   }
 }
