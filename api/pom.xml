@@ -12,6 +12,11 @@
   <name>Kelvin API</name>
   <description>Protocol definitions, their stubs, and a small client</description>
 
+  <properties>
+    <!-- Nearly all of this module is generated. -->
+    <kelvin.javac.warnings>none</kelvin.javac.warnings>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.google.protobuf</groupId>
@@ -63,16 +68,6 @@
             </goals>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <!-- Nearly all of this module is generated. -->
-          <failOnWarning>false</failOnWarning>
-          <showWarnings>false</showWarnings>
-          <compilerArgs combine.self="override"/>
-        </configuration>
       </plugin>
       <plugin>
         <!-- Without an index Quarkus starts no gRPC server for these services and says nothing. -->

@@ -1087,6 +1087,17 @@ spec:
                               required:
                               - fieldPath
                               type: object
+                            fileKeyRef:
+                              properties:
+                                key:
+                                  type: string
+                                optional:
+                                  type: boolean
+                                path:
+                                  type: string
+                                volumeName:
+                                  type: string
+                              type: object
                             resourceFieldRef:
                               properties:
                                 containerName:

@@ -69,7 +69,6 @@
           <configuration>
             <systemPropertyVariables>
               <kelvin.root>${maven.multiModuleProjectDirectory}</kelvin.root>
-              <junit.jupiter.testclass.order.default>org.junit.jupiter.api.ClassOrderer$OrderAnnotation</junit.jupiter.testclass.order.default>
               <org.slf4j.simpleLogger.defaultLogLevel>warn</org.slf4j.simpleLogger.defaultLogLevel>
             </systemPropertyVariables>
           </configuration>
@@ -89,10 +88,33 @@
             <artifactId>maven-failsafe-plugin</artifactId>
             <executions>
               <execution>
+                <id>before-shared</id>
+                <goals>
+                  <goal>integration-test</goal>
+                </goals>
+                <configuration>
+                  <groups>(${kelvin.test.tags}) &amp; before-shared</groups>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- On one Kubernetes: two classes at once, and then those that are @Isolated. -->
+                <id>shared</id>
                 <goals>
                   <goal>integration-test</goal>
                   <goal>verify</goal>
                 </goals>
+                <configuration>
+                  <excludedGroups>before-shared</excludedGroups>
+                  <properties>
+                    <configurationParameters>
+                      junit.jupiter.execution.parallel.enabled = true
+                      junit.jupiter.execution.parallel.mode.classes.default = concurrent
+                      junit.jupiter.execution.parallel.config.executor-service = worker_thread_pool
+                      junit.jupiter.execution.parallel.config.strategy = fixed
+                      junit.jupiter.execution.parallel.config.fixed.parallelism = 2
+                    </configurationParameters>
+                  </properties>
+                </configuration>
               </execution>
             </executions>
           </plugin>

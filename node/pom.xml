@@ -78,7 +78,7 @@
     </dependency>
     <dependency>
       <groupId>io.quarkus</groupId>
-      <artifactId>quarkus-junit5</artifactId>
+      <artifactId>quarkus-junit</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -125,7 +125,7 @@
               <goal>verify</goal>
             </goals>
             <configuration>
-              <groups>beside-others</groups>
+              <groups>(${kelvin.test.tags}) &amp; beside-others</groups>
               <forkCount>2</forkCount>
             </configuration>
           </execution>
@@ -155,7 +155,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <groups>io.quarkus.test.junit.QuarkusTest</groups>
+              <groups>(${kelvin.test.tags}) &amp; io.quarkus.test.junit.QuarkusTest</groups>
             </configuration>
           </execution>
         </executions>

@@ -13,6 +13,7 @@
   <description>Runs Kelvin clusters on Kubernetes</description>
 
   <properties>
+    <quarkus.version>${operator.quarkus.version}</quarkus.version>
     <!-- The tests of the model repeat the same decisions, so the optimizing compiler pays if it inlines little. -->
     <kelvin.test.compiler>-XX:FreqInlineSize=50 -XX:MaxInlineLevel=5 -XX:InlineSmallCode=500</kelvin.test.compiler>
   </properties>
@@ -25,6 +26,13 @@
     <dependency>
       <groupId>io.quarkiverse.operatorsdk</groupId>
       <artifactId>quarkus-operator-sdk</artifactId>
+      <exclusions>
+        <!-- It generates a chart, and ours is in charts/. -->
+        <exclusion>
+          <groupId>io.quarkiverse.operatorsdk</groupId>
+          <artifactId>quarkus-operator-sdk-helm</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.quarkus</groupId>

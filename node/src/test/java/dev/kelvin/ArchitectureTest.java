@@ -4,7 +4,9 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.CanBeAnnotated.Predicates.annotatedWith;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -14,6 +16,8 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.kelvin.transport.GrpcInternals;
+import dev.kelvin.transport.VertxInternals;
 import java.util.List;
 
 /** The packages of docs/internals/architecture.md, and which of them each may use. */
@@ -181,6 +185,28 @@ class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAPackage("com.google.protobuf..");
+
+  @ArchTest
+  static final ArchRule INTERNALS_OF_GRPC_HAVE_ONE_ADAPTER =
+      noClasses()
+          .that()
+          .doNotBelongToAnyOf(GrpcInternals.class)
+          .should()
+          .dependOnClassesThat(
+              resideInAPackage("io.grpc.internal..")
+                  .or(annotatedWith("io.grpc.Internal"))
+                  .or(nameMatching("io[.]grpc[.].*Internal.*")))
+          .orShould()
+          .callMethodWhere(target(annotatedWith("io.grpc.Internal")));
+
+  @ArchTest
+  static final ArchRule INTERNALS_OF_VERTX_HAVE_ONE_ADAPTER =
+      noClasses()
+          .that()
+          .doNotBelongToAnyOf(VertxInternals.class)
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("io.vertx..impl..");
 
   @ArchTest
   static final ArchRule GRPC_STAYS_AT_THE_EDGE =

@@ -1,7 +1,7 @@
 package dev.kelvin.app;
 
 import dev.kelvin.admin.LogLevel;
-import io.quarkus.dev.console.QuarkusConsole;
+import io.quarkus.dev.console.TerminalUtils;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import java.io.PrintWriter;
@@ -74,7 +74,7 @@ public final class Main {
     Formatter formatter =
         options.logFormat() != LogFormat.TEXT
             ? new JsonLogs(options.logFormat())
-            : QuarkusConsole.hasColorSupport()
+            : TerminalUtils.hasColorSupport()
                 ? new ColorPatternFormatter(LOG_FORMAT)
                 : new PatternFormatter(LOG_FORMAT);
     var target =

@@ -7,9 +7,11 @@ import dev.kelvin.api.RequestHandler;
 import dev.kelvin.api.ResponseLimits;
 import dev.kelvin.api.TtlWrites;
 import dev.kelvin.api.cache.TcpServers;
+import dev.kelvin.api.etcd.AuthService;
 import dev.kelvin.api.etcd.EtcdServer;
 import dev.kelvin.api.etcd.HealthService;
 import dev.kelvin.api.etcd.ServerAddresses;
+import dev.kelvin.api.etcd.ServiceContext;
 import dev.kelvin.api.etcd.StreamSettings;
 import dev.kelvin.api.rest.GatewayRoutes;
 import dev.kelvin.runtime.Node;
@@ -115,6 +117,16 @@ public class ServerBeans {
     return launch.running().tls().client();
   }
 
+  @Produces
+  @Singleton
+  ServiceContext serviceContext(Node node, RequestHandler requests, Launch launch) {
+    var options = launch.options();
+    var streams =
+        new StreamSettings(
+            options.watchProgressInterval(), options.replication().electionTimeout());
+    return new ServiceContext(node, requests, streams, eventLoops());
+  }
+
   /**
    * {@link dev.kelvin.api.etcd.EtcdServerProvider} looks this bean up at runtime, so Quarkus must
    * not remove it as unused.
@@ -123,16 +135,13 @@ public class ServerBeans {
   @Singleton
   @Unremovable
   EtcdServer etcdServer(
-      Node node,
+      ServiceContext context,
       Launch launch,
       Limits limits,
-      RequestHandler requests,
       @GrpcService HealthService health,
+      @GrpcService AuthService auth,
       PortTls tls) {
     var options = launch.options();
-    var streams =
-        new StreamSettings(
-            options.watchProgressInterval(), options.replication().electionTimeout());
     // Event loops connect to the HTTP port, and must not wait for a DNS lookup.
     var http = options.listenAddresses().http().toConnectTo().getAddress();
     var addresses =
@@ -142,7 +151,7 @@ public class ServerBeans {
                 .map(Address::socketAddress)
                 .toList(),
             () -> new InetSocketAddress(http, FrameworkSettings.httpAddress(options).port()));
-    return new EtcdServer(node, limits, streams, requests, health, addresses, tls, eventLoops());
+    return new EtcdServer(context, limits, health, auth, addresses, tls);
   }
 
   void close(@Disposes EtcdServer etcd) {

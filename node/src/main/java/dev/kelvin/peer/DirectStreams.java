@@ -1,8 +1,7 @@
 package dev.kelvin.peer;
 
-import dev.kelvin.transport.GrpcSetup;
+import dev.kelvin.transport.GrpcInternals;
 import io.grpc.Status;
-import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -29,8 +28,8 @@ public final class DirectStreams extends Http2FrameListenerDecorator {
   }
 
   /** Returns the negotiator of a server whose connections have direct streams. */
-  public static ProtocolNegotiator ofServer() {
-    return GrpcSetup.plaintext(DirectStreams::install);
+  public static GrpcInternals.Negotiator ofServer() {
+    return GrpcInternals.plaintext(DirectStreams::install);
   }
 
   /**

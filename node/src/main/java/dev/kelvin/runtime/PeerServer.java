@@ -74,13 +74,13 @@ final class PeerServer implements AutoCloseable {
         };
     var builder = NettyServerBuilder.forAddress(socketAddress(listen.getFirst()));
     listen.stream().skip(1).map(PeerServer::socketAddress).forEach(builder::addListenAddress);
+    tls.before(DirectStreams.ofServer()).installIn(builder);
     server =
         builder
             .bossEventLoopGroup(loops)
             .workerEventLoopGroup(loops)
             .channelFactory(
                 () -> new BoundedServerChannel(MAX_CONNECTIONS, FileDescriptors::takeForPeer))
-            .protocolNegotiator(tls.before(DirectStreams.ofServer()))
             .directExecutor()
             .flowControlWindow(8 << 20)
             .maxInboundMessageSize(GrpcTransport.MAX_INBOUND_BYTES)

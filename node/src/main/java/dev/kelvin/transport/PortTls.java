@@ -1,6 +1,5 @@
 package dev.kelvin.transport;
 
-import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.SslContext;
 import java.net.SocketAddress;
@@ -81,10 +80,8 @@ public final class PortTls implements AutoCloseable {
    * the connection for one without TLS. Its own TLS cannot read certificates again, and takes no
    * plaintext beside it.
    */
-  public ProtocolNegotiator before(ProtocolNegotiator grpc) {
-    return isOn()
-        ? new GrpcSetup(grpc, handler -> entry(files.contexts().grpc(), grpc.newHandler(handler)))
-        : grpc;
+  public GrpcInternals.Negotiator before(GrpcInternals.Negotiator grpc) {
+    return isOn() ? grpc.after((next, _) -> entry(files.contexts().grpc(), next)) : grpc;
   }
 
   /**

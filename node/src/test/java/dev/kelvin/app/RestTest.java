@@ -310,6 +310,23 @@ class RestTest extends ServerTestBase {
         text(refused));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "kelvin, 200",
+    "kelvin:2381, 200",
+    "a&b, 200",
+    "127.0.0.1:2381, 200",
+    "[::1]:2381, 200",
+    "a%41b, 200",
+    "%zz, 400",
+    "kelvi%, 400",
+    "kelvin:99999999999, 400"
+  })
+  void aRequestIsAnsweredWhateverItsHostHeader(String host, int status) throws Exception {
+    var answer = raw("GET /livez HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n");
+    assertTrue(answer.startsWith("HTTP/1.1 " + status), answer);
+  }
+
   @Test
   void invalidAndTooLongUrlsAreRefusedWithoutHtml() throws Exception {
     var tooLong = raw("GET /v1/kv/" + "a".repeat(20_000) + " HTTP/1.1\r\nHost: x\r\n\r\n");

@@ -15,11 +15,10 @@ import dev.kelvin.raft.SnapshotMeta;
 import dev.kelvin.store.ClusterState;
 import dev.kelvin.store.Member;
 import dev.kelvin.store.StateMachine.Snapshot;
+import dev.kelvin.transport.GrpcInternals;
 import dev.kelvin.transport.PortTls;
 import io.grpc.Server;
 import io.grpc.Status;
-import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
-import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
@@ -82,7 +81,7 @@ class GrpcTransportTest {
     /** The number of messages that grpc-java has passed on. */
     final AtomicInteger throughGrpc = new AtomicInteger();
 
-    Node(long member, ProtocolNegotiator negotiator) throws IOException {
+    Node(long member, GrpcInternals.Negotiator negotiator) throws IOException {
       this.member = member;
       var meters = new PeerMeters();
       var delivery = new MessageDelivery(this, () -> this);
@@ -98,11 +97,13 @@ class GrpcTransportTest {
               meters,
               new PeerChannels(PortTls.NONE));
       server =
-          NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+          negotiator
+              .installIn(
+                  NettyServerBuilder.forAddress(
+                      new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)))
               .bossEventLoopGroup(loops)
               .workerEventLoopGroup(loops)
               .channelType(NioServerSocketChannel.class)
-              .protocolNegotiator(negotiator)
               .flowControlWindow(WINDOW_BYTES)
               .directExecutor()
               .intercept(new CallOrigin())
@@ -178,7 +179,7 @@ class GrpcTransportTest {
     return node(member, DirectStreams.ofServer());
   }
 
-  private Node node(long member, ProtocolNegotiator negotiator) throws IOException {
+  private Node node(long member, GrpcInternals.Negotiator negotiator) throws IOException {
     var node = new Node(member, negotiator);
     nodes.add(node);
     return node;
@@ -296,8 +297,7 @@ class GrpcTransportTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void messagesOfAllSizesKeepTheirOrder(boolean direct) throws Exception {
-    var negotiator =
-        direct ? DirectStreams.ofServer() : InternalProtocolNegotiators.serverPlaintext();
+    var negotiator = direct ? DirectStreams.ofServer() : GrpcInternals.plaintext(_ -> {});
     var nodes = List.of(node(1), node(2, negotiator));
     connect(nodes.getFirst(), nodes.getLast());
     var random = new Random(1);

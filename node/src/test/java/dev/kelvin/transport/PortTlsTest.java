@@ -10,10 +10,8 @@ import dev.kelvin.api.FakeNode;
 import dev.kelvin.api.Handlers;
 import dev.kelvin.api.Limits;
 import dev.kelvin.api.ReadPool;
-import dev.kelvin.api.etcd.EtcdServer;
-import dev.kelvin.api.etcd.HealthService;
+import dev.kelvin.api.etcd.ClientPort;
 import dev.kelvin.api.etcd.ServerAddresses;
-import dev.kelvin.api.etcd.StreamSettings;
 import dev.kelvin.checker.process.TestCa;
 import dev.kelvin.checker.process.TestCa.Issued;
 import dev.kelvin.client.Client;
@@ -45,12 +43,15 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The client port as clients meet it, a fake node behind it. */
 @Timeout(60)
+@Tag("beside-others")
+@Tag("slow")
 class PortTlsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -75,20 +76,17 @@ class PortTlsTest {
     private final ReadPool pool = new ReadPool(1, 16);
     private final BlockingQueue<String> mistakes = new LinkedBlockingQueue<>();
     private final PortTls tls;
-    private final EtcdServer etcd;
+    private final ClientPort clientPort;
     private final int number;
 
     Port(TlsSettings settings) throws IOException {
       tls = PortTls.open(Optional.of(settings), (_, mistake) -> mistakes.add(mistake));
       var fake = new FakeNode();
       var limits = new Limits(1 << 20, 128, 0);
-      var streams = new StreamSettings(Duration.ofMinutes(10), Duration.ofSeconds(1));
       var requests = Handlers.of(fake, limits, pool);
-      var health = new HealthService();
       var addresses = new ServerAddresses(List.of(), () -> new InetSocketAddress("127.0.0.1", 1));
-      etcd = new EtcdServer(fake, limits, streams, requests, health, addresses, tls, 1);
-      var address = new InetSocketAddress("127.0.0.1", 0);
-      number = etcd.server(address).build().start().getPort();
+      clientPort = new ClientPort(fake, limits, requests, addresses, tls);
+      number = clientPort.number();
     }
 
     Endpoint endpoint(boolean tls) {
@@ -111,7 +109,7 @@ class PortTlsTest {
 
     @Override
     public void close() {
-      etcd.close();
+      clientPort.close();
       pool.close();
       tls.close();
     }

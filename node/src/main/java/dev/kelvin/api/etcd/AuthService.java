@@ -16,6 +16,7 @@ import dev.kelvin.login.Caller;
 import dev.kelvin.proto.authpb.Permission;
 import dev.kelvin.proto.etcdserverpb.AuthDisableRequest;
 import dev.kelvin.proto.etcdserverpb.AuthEnableRequest;
+import dev.kelvin.proto.etcdserverpb.AuthGrpc;
 import dev.kelvin.proto.etcdserverpb.AuthRoleAddRequest;
 import dev.kelvin.proto.etcdserverpb.AuthRoleDeleteRequest;
 import dev.kelvin.proto.etcdserverpb.AuthRoleGetRequest;
@@ -44,6 +45,9 @@ import dev.kelvin.proto.users.User;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.store.CommandKind;
 import dev.kelvin.store.Outcome;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.quarkus.grpc.GrpcService;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -53,7 +57,8 @@ import java.util.function.Function;
  * The service {@code etcdserverpb.Auth}: users, roles and logins. Passwords are hashed here, and
  * only the hashes go into the log.
  */
-final class AuthService {
+@GrpcService
+public final class AuthService implements BindableService {
   /** What the role root permits, as clients see it. */
   private static final Permission EVERYTHING =
       Permission.newBuilder()
@@ -66,18 +71,25 @@ final class AuthService {
     AuthCommand.Builder parse(byte[] request) throws InvalidProtocolBufferException;
   }
 
+  private final ServiceContext context;
   private final Node node;
   private final RequestHandler requests;
   private final Access access;
   private final Authenticator authenticator;
   private final ResponseEncoder answers;
 
-  AuthService(Node node, RequestHandler requests, ResponseEncoder answers) {
-    this.node = node;
-    this.requests = requests;
+  AuthService(ServiceContext context) {
+    this.context = context;
+    node = context.node;
+    requests = context.requests;
+    answers = context.answers;
     access = requests.access();
     authenticator = access.authenticator();
-    this.answers = answers;
+  }
+
+  @Override
+  public ServerServiceDefinition bindService() {
+    return context.bind(AuthGrpc.getServiceDescriptor(), methods(), Map.of());
   }
 
   Map<String, Call.Method> methods() {

@@ -1,10 +1,10 @@
 package dev.kelvin.api.etcd;
 
 import io.grpc.Status;
-import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListener;
@@ -32,12 +32,12 @@ final class CallChecks extends Http2FrameListenerDecorator {
    */
   private static final String TLS = "received bytes: 1603";
 
-  private final GrpcHttp2ConnectionHandler handler;
+  private final Http2ConnectionHandler handler;
   private final DirectResponses out;
   private final ClientErrorLog mistakes;
 
   CallChecks(
-      GrpcHttp2ConnectionHandler handler,
+      Http2ConnectionHandler handler,
       Http2FrameListener next,
       DirectResponses out,
       ClientErrorLog mistakes) {

@@ -8,6 +8,7 @@ import dev.kelvin.api.RequestHandler;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.membership.MemberChanges;
 import dev.kelvin.membership.PeerUrls;
+import dev.kelvin.proto.etcdserverpb.ClusterGrpc;
 import dev.kelvin.proto.etcdserverpb.Member;
 import dev.kelvin.proto.etcdserverpb.MemberAddRequest;
 import dev.kelvin.proto.etcdserverpb.MemberAddResponse;
@@ -22,23 +23,34 @@ import dev.kelvin.proto.etcdserverpb.MemberUpdateResponse;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.store.MemberChange;
 import dev.kelvin.store.Outcome;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.quarkus.grpc.GrpcService;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 
 /** The service {@code etcdserverpb.Cluster}. */
-final class ClusterService {
+@GrpcService
+final class ClusterService implements BindableService {
+  private final ServiceContext context;
   private final Node node;
   private final RequestHandler requests;
   private final ResponseEncoder answers;
 
-  ClusterService(Node node, RequestHandler requests, ResponseEncoder answers) {
-    this.node = node;
-    this.requests = requests;
-    this.answers = answers;
+  ClusterService(ServiceContext context) {
+    this.context = context;
+    node = context.node;
+    requests = context.requests;
+    answers = context.answers;
   }
 
-  Map<String, Call.Method> methods() {
+  @Override
+  public ServerServiceDefinition bindService() {
+    return context.bind(ClusterGrpc.getServiceDescriptor(), methods(), Map.of());
+  }
+
+  private Map<String, Call.Method> methods() {
     return Map.of(
         "MemberList",
         (in, call) -> list(parse(MemberListRequest.parser(), in), call),

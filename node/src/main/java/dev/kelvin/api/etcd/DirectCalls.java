@@ -2,15 +2,14 @@ package dev.kelvin.api.etcd;
 
 import dev.kelvin.api.MemoryBudget;
 import dev.kelvin.transport.GrpcFraming;
-import dev.kelvin.transport.GrpcSetup;
-import io.grpc.netty.GrpcHttp2ConnectionHandler;
-import io.grpc.netty.InternalProtocolNegotiator;
+import dev.kelvin.transport.GrpcInternals;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
@@ -57,7 +56,7 @@ final class DirectCalls extends Http2FrameListenerDecorator {
   /** Time after which a call goes to grpc-java if its request is still incomplete. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final GrpcHttp2ConnectionHandler handler;
+  private final Http2ConnectionHandler handler;
   private final Map<CharSequence, Method> methods;
   private final ResponseEncoder answers;
   private final CallMeters meters;
@@ -71,7 +70,7 @@ final class DirectCalls extends Http2FrameListenerDecorator {
   private boolean looking;
 
   private DirectCalls(
-      GrpcHttp2ConnectionHandler handler,
+      Http2ConnectionHandler handler,
       Http2FrameListener next,
       DirectResponses out,
       Map<CharSequence, Method> methods,
@@ -106,14 +105,13 @@ final class DirectCalls extends Http2FrameListenerDecorator {
 
   /**
    * Installs the direct calls in front of grpc-java on every connection. With TLS, another handler
-   * decrypts before. This uses an internal interface of grpc-java. DirectCallsTest fails if a new
-   * version of grpc-java has changed it.
+   * decrypts before.
    *
    * @param methods by full name, as in {@code etcdserverpb.KV/Put}
    * @param uploads limits the memory of requests that go to grpc-java
    * @param mistakes logs protocol errors of clients
    */
-  static InternalProtocolNegotiator.ProtocolNegotiator negotiator(
+  static GrpcInternals.Negotiator negotiator(
       Map<String, Call.Method> methods,
       UploadMemory uploads,
       ResponseEncoder answers,
@@ -124,7 +122,7 @@ final class DirectCalls extends Http2FrameListenerDecorator {
         (name, handler) ->
             byPath.put(AsciiString.of("/" + name), new Method(name, handler, meters.method(name))));
     var kept = new MemoryBudget(MAX_KEPT);
-    return GrpcSetup.plaintext(
+    return GrpcInternals.plaintext(
         handler -> {
           var out = new DirectResponses(handler);
           var next = uploads.bound(handler, out);

@@ -1,11 +1,9 @@
 package dev.kelvin.api.etcd;
 
+import static dev.kelvin.transport.GrpcInternals.trailers;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.kelvin.transport.GrpcFraming;
-import io.grpc.InternalMetadata;
-import io.grpc.InternalStatus;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -234,20 +232,6 @@ final class DirectResponses {
     return new DefaultHttp2Headers()
         .status(AsciiString.cached("200"))
         .add(AsciiString.cached("content-type"), AsciiString.cached("application/grpc"));
-  }
-
-  private static Http2Headers trailers(Status status) {
-    var metadata = new Metadata();
-    metadata.put(InternalStatus.CODE_KEY, status);
-    if (status.getDescription() != null) {
-      metadata.put(InternalStatus.MESSAGE_KEY, status.getDescription());
-    }
-    var trailers = new DefaultHttp2Headers();
-    var words = InternalMetadata.serialize(metadata);
-    for (int i = 0; i < words.length; i += 2) {
-      trailers.add(new AsciiString(words[i], false), new AsciiString(words[i + 1], false));
-    }
-    return trailers;
   }
 
   Channel channel() {

@@ -4,27 +4,35 @@ import static dev.kelvin.api.etcd.RequestParser.parse;
 
 import dev.kelvin.api.ElectionRequests;
 import dev.kelvin.proto.v3electionpb.CampaignRequest;
+import dev.kelvin.proto.v3electionpb.ElectionGrpc;
 import dev.kelvin.proto.v3electionpb.LeaderRequest;
 import dev.kelvin.proto.v3electionpb.ProclaimRequest;
 import dev.kelvin.proto.v3electionpb.ResignRequest;
+import io.grpc.BindableService;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
+import io.grpc.ServerServiceDefinition;
+import io.quarkus.grpc.GrpcService;
 import java.util.Map;
 
 /** The service {@code v3electionpb.Election}. */
-final class ElectionService {
+@GrpcService
+final class ElectionService implements BindableService {
+  private final ServiceContext context;
   private final ElectionRequests elections;
-  private final EventLoops eventLoops;
-  private final OpenStreams open;
 
-  ElectionService(ElectionRequests elections, EventLoops eventLoops, OpenStreams open) {
-    this.elections = elections;
-    this.eventLoops = eventLoops;
-    this.open = open;
+  ElectionService(ServiceContext context) {
+    this.context = context;
+    elections = new ElectionRequests(context.lockWaiters, context.requests);
   }
 
-  Map<String, Call.Method> methods() {
+  @Override
+  public ServerServiceDefinition bindService() {
+    return context.bind(
+        ElectionGrpc.getServiceDescriptor(), methods(), Map.of("Observe", this::observe));
+  }
+
+  private Map<String, Call.Method> methods() {
     return Map.of(
         "Campaign",
         (in, call) -> elections.campaign(parse(CampaignRequest.parser(), in), call),
@@ -36,16 +44,12 @@ final class ElectionService {
         (in, call) -> elections.resign(parse(ResignRequest.parser(), in), call));
   }
 
-  Map<String, ServerCallHandler<byte[], byte[]>> streams() {
-    return Map.of("Observe", this::observe);
-  }
-
   private ServerCall.Listener<byte[]> observe(ServerCall<byte[], byte[]> call, Metadata headers) {
     return ServerStreamCall.open(
         call,
         headers,
         elections::refusal,
-        open,
-        () -> new ObserveCall(call, eventLoops.current(), elections, open));
+        context.openStreams,
+        () -> new ObserveCall(call, context.eventLoops.current(), elections, context.openStreams));
   }
 }

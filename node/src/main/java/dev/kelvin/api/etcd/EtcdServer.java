@@ -1,22 +1,12 @@
 package dev.kelvin.api.etcd;
 
-import dev.kelvin.api.ElectionRequests;
-import dev.kelvin.api.LeaseRequests;
 import dev.kelvin.api.Limits;
-import dev.kelvin.api.LockRequests;
-import dev.kelvin.api.LockWaiters;
 import dev.kelvin.api.MemoryBudget;
-import dev.kelvin.api.RequestHandler;
 import dev.kelvin.proto.etcdserverpb.AuthGrpc;
-import dev.kelvin.proto.etcdserverpb.ClusterGrpc;
 import dev.kelvin.proto.etcdserverpb.KVGrpc;
 import dev.kelvin.proto.etcdserverpb.LeaseGrpc;
-import dev.kelvin.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kelvin.proto.etcdserverpb.WatchGrpc;
 import dev.kelvin.proto.v1.KeyValueGrpc;
-import dev.kelvin.proto.v3electionpb.ElectionGrpc;
-import dev.kelvin.proto.v3lockpb.LockGrpc;
-import dev.kelvin.runtime.Node;
 import dev.kelvin.transport.BoundedServerChannel;
 import dev.kelvin.transport.FileDescriptors;
 import dev.kelvin.transport.PortTls;
@@ -24,21 +14,21 @@ import io.grpc.Channel;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
-import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.util.concurrent.DefaultThreadFactory;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
 /**
  * The gRPC server of the client port: its services, threads and limits. Requests are handled on the
  * event loop of their connection, without a thread switch. Handlers must not block.
+ *
+ * <p>The server creates the services for keys, watches and leases, which carry the load. All others
+ * are {@code @GrpcService} beans. TLS, limits and metrics belong to the server, so they apply to
+ * both.
  */
 public final class EtcdServer implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger("kelvin.api");
@@ -71,136 +61,86 @@ public final class EtcdServer implements AutoCloseable {
 
   static final long DRAIN_MILLIS = 2_000;
 
-  private final NioEventLoopGroup acceptor =
-      new NioEventLoopGroup(1, new DefaultThreadFactory("client-accept", true));
-  private final NioEventLoopGroup loops;
+  private final ServiceContext context;
   private final InnerServer inner;
-  private final Node node;
   private final Limits limits;
-  private final RequestHandler requests;
   private final HealthService health;
-  private final StreamSettings streams;
+  private final AuthService auth;
   private final ServerAddresses addresses;
   private final PortTls tls;
   private final CallMeters calls = new CallMeters();
   private final ClientErrorLog mistakes = new ClientErrorLog(System::nanoTime, LOG::info);
-  private final List<SnapshotService> snapshots = new CopyOnWriteArrayList<>();
   private volatile Server server;
-  private volatile LockWaiters claims;
-  private volatile OpenStreams openStreams;
 
   public EtcdServer(
-      Node node,
+      ServiceContext context,
       Limits limits,
-      StreamSettings streams,
-      RequestHandler requests,
       HealthService health,
+      AuthService auth,
       ServerAddresses addresses,
-      PortTls tls,
-      int eventLoops) {
-    this.node = node;
+      PortTls tls) {
+    this.context = context;
     this.limits = limits;
-    this.streams = streams;
-    this.requests = requests;
     this.health = health;
+    this.auth = auth;
     this.addresses = addresses;
     this.tls = tls;
-    loops = new NioEventLoopGroup(eventLoops, new DefaultThreadFactory("client", true));
-    inner = new InnerServer(loops);
-    // Netty starts a thread at its first use. If that failed, the node would seem to be ready.
-    for (var group : List.of(acceptor, loops)) {
-      group.forEach(loop -> loop.execute(() -> {}));
-    }
+    inner = new InnerServer(context.workers);
   }
 
   /** Sets the threads and limits of a server. */
   private NettyServerBuilder limited(NettyServerBuilder builder) {
     return builder
-        .bossEventLoopGroup(acceptor)
-        .workerEventLoopGroup(loops)
+        .bossEventLoopGroup(context.acceptor)
+        .workerEventLoopGroup(context.workers)
         .directExecutor()
         .maxInboundMessageSize(maxMessageBytes())
         .maxInboundMetadataSize(MAX_METADATA_BYTES)
         .maxConcurrentCallsPerConnection(MAX_STREAMS_PER_CONNECTION);
   }
 
-  /** Returns the builder of a server with all services. */
-  public NettyServerBuilder server(InetSocketAddress address) {
-    var eventLoops = new EventLoops(loops);
-    var builder =
-        limited(NettyServerBuilder.forAddress(address))
-            .channelFactory(() -> new BoundedServerChannel(MAX_CONNECTIONS, FileDescriptors::take))
-            // etcd's values: clients may ping every 5 s, and only during a call. The server pings
-            // after 2 h.
-            .permitKeepAliveTime(5, TimeUnit.SECONDS)
-            .permitKeepAliveWithoutCalls(false)
-            .keepAliveTime(2, TimeUnit.HOURS)
-            .keepAliveTimeout(20, TimeUnit.SECONDS);
+  /**
+   * Builds the server, without starting it. Must be called once.
+   *
+   * @param builder has the first address
+   * @param beans the services that this class does not create
+   */
+  Server build(NettyServerBuilder builder, List<ServerServiceDefinition> beans) {
+    limited(builder)
+        .channelFactory(() -> new BoundedServerChannel(MAX_CONNECTIONS, FileDescriptors::take))
+        // etcd's values: clients may ping every 5 s, and only during a call. The server pings
+        // after 2 h.
+        .permitKeepAliveTime(5, TimeUnit.SECONDS)
+        .permitKeepAliveWithoutCalls(false)
+        .keepAliveTime(2, TimeUnit.HOURS)
+        .keepAliveTimeout(20, TimeUnit.SECONDS);
     addresses.further().forEach(builder::addListenAddress);
-    var definitions = new ArrayList<ServerServiceDefinition>();
-    var answers = new ResponseEncoder(node);
-    var open = new OpenStreams(node, streams.electionTimeout(), acceptor);
-    openStreams = open;
-    var kv = new KvService(requests, answers, eventLoops, open);
-    definitions.add(
-        RawService.bind(
-            KVGrpc.getServiceDescriptor(), kv.methods(), kv.streams(), answers, eventLoops));
-    var cluster = new ClusterService(node, requests, answers).methods();
-    definitions.add(
-        RawService.bind(ClusterGrpc.getServiceDescriptor(), cluster, answers, eventLoops));
-    var maintenance = new MaintenanceService(node, requests, answers).methods();
-    var snapshot = new SnapshotService(node, requests, eventLoops, open, acceptor);
-    snapshots.add(snapshot);
-    definitions.add(
-        RawService.bind(
-            MaintenanceGrpc.getServiceDescriptor(),
-            maintenance,
-            snapshot.streams(),
-            answers,
-            eventLoops));
+    var node = context.node;
+    var requests = context.requests;
+    var answers = context.answers;
+    var eventLoops = context.eventLoops;
+    var open = context.openStreams;
     var unread = new MemoryBudget(WINDOW_BYTES);
+    var kv = new KvService(requests, answers, eventLoops, open);
     var watch =
         new WatchService(
             node,
             requests,
             answers,
             eventLoops,
-            streams,
+            context.streams,
             maxMessageBytes(),
             unread,
             open,
-            acceptor);
-    definitions.add(
-        RawService.bind(
-            WatchGrpc.getServiceDescriptor(), Map.of(), watch.streams(), answers, eventLoops));
-    var leaseRequests = new LeaseRequests(node, requests, streams.electionTimeout());
-    var lease = new LeaseService(node, requests, leaseRequests, answers, eventLoops, unread, open);
-    definitions.add(
-        RawService.bind(
-            LeaseGrpc.getServiceDescriptor(),
-            lease.methods(),
-            lease.streams(),
-            answers,
-            eventLoops));
-    var waiting = new LockWaiters(node, requests, leaseRequests, answers::header);
-    claims = waiting;
-    var locks = new LockService(new LockRequests(waiting, requests));
-    definitions.add(
-        RawService.bind(LockGrpc.getServiceDescriptor(), locks.methods(), answers, eventLoops));
-    var elections = new ElectionService(new ElectionRequests(waiting, requests), eventLoops, open);
-    definitions.add(
-        RawService.bind(
-            ElectionGrpc.getServiceDescriptor(),
-            elections.methods(),
-            elections.streams(),
-            answers,
-            eventLoops));
+            context.acceptor);
+    var lease = new LeaseService(node, requests, context.leases, answers, eventLoops, unread, open);
     var keyValue = new KeyValueService(requests).methods();
+    var definitions = new ArrayList<>(beans);
+    definitions.add(context.bind(KVGrpc.getServiceDescriptor(), kv.methods(), kv.streams()));
+    definitions.add(context.bind(WatchGrpc.getServiceDescriptor(), Map.of(), watch.streams()));
     definitions.add(
-        RawService.bind(KeyValueGrpc.getServiceDescriptor(), keyValue, answers, eventLoops));
-    var auth = new AuthService(node, requests, answers).methods();
-    definitions.add(RawService.bind(AuthGrpc.getServiceDescriptor(), auth, answers, eventLoops));
-    definitions.add(health.bindService());
+        context.bind(LeaseGrpc.getServiceDescriptor(), lease.methods(), lease.streams()));
+    definitions.add(context.bind(KeyValueGrpc.getServiceDescriptor(), keyValue, Map.of()));
     definitions.forEach(calls::add);
     var frequent = new HashMap<String, Call.Method>();
     kv.methods().forEach((name, method) -> frequent.put(KVGrpc.SERVICE_NAME + "/" + name, method));
@@ -209,7 +149,7 @@ public final class EtcdServer implements AutoCloseable {
     lease
         .methods()
         .forEach((name, method) -> frequent.put(LeaseGrpc.SERVICE_NAME + "/" + name, method));
-    frequent.put(AuthGrpc.SERVICE_NAME + "/Authenticate", auth.get("Authenticate"));
+    frequent.put(AuthGrpc.SERVICE_NAME + "/Authenticate", auth.methods().get("Authenticate"));
     var uploads = uploads(definitions);
     for (var each : List.of(builder, limited(inner.builder()))) {
       definitions.forEach(each::addService);
@@ -217,11 +157,12 @@ public final class EtcdServer implements AutoCloseable {
       each.addStreamTracerFactory(uploads);
     }
     var direct = DirectCalls.negotiator(frequent, uploads, answers, calls, mistakes);
-    inner.builder().protocolNegotiator(direct);
-    builder.protocolNegotiator(
-        tls.before(ProtocolDetector.negotiator(direct, new HttpRelay(addresses.http(), tls))));
+    direct.installIn(inner.builder());
+    tls.before(ProtocolDetector.negotiator(direct, new HttpRelay(addresses.http(), tls)))
+        .installIn(builder);
     builder.addServices(Reflection.of(definitions));
-    return builder;
+    server = builder.build();
+    return server;
   }
 
   private UploadMemory uploads(List<ServerServiceDefinition> services) {
@@ -235,7 +176,7 @@ public final class EtcdServer implements AutoCloseable {
 
   /**
    * Connects another server of this node with the services, as {@link InnerServer} describes it.
-   * Must be called at most once, after {@link #server}.
+   * Must be called at most once, after {@link #build}.
    */
   public Channel connect() {
     return inner.connect();
@@ -244,12 +185,6 @@ public final class EtcdServer implements AutoCloseable {
   /** The metrics of all services except reflection. */
   public CallMeters calls() {
     return calls;
-  }
-
-  /** Sets the server that {@link #drain} stops. */
-  Server opened(Server built) {
-    server = built;
-    return built;
   }
 
   /** Whether clients can connect. */
@@ -275,22 +210,21 @@ public final class EtcdServer implements AutoCloseable {
     }
     current.shutdown();
     inner.stop();
-    claims.stop();
-    openStreams.stop();
+    context.lockWaiters.stop();
+    context.openStreams.stop();
     health.stop();
     try {
       current.awaitTermination(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
+    context.workers.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 
   /** Stops all threads. Must be called after {@link #drain}. */
   @Override
   public void close() {
-    snapshots.forEach(SnapshotService::close);
-    loops.shutdownGracefully(0, 2, TimeUnit.SECONDS);
-    acceptor.shutdownGracefully(0, 2, TimeUnit.SECONDS);
+    context.workers.shutdownGracefully(0, 2, TimeUnit.SECONDS);
+    context.acceptor.shutdownGracefully(0, 2, TimeUnit.SECONDS);
   }
 }

@@ -7,7 +7,9 @@ import io.grpc.ServerBuilder;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.netty.NettyServerBuilder;
 import io.quarkus.arc.Arc;
+import io.quarkus.grpc.runtime.GrpcServerRecorder;
 import io.quarkus.grpc.runtime.config.GrpcClientConfiguration;
 import io.quarkus.grpc.runtime.config.GrpcServerConfiguration;
 import io.quarkus.grpc.spi.GrpcBuilderProvider;
@@ -15,25 +17,26 @@ import io.quarkus.runtime.LaunchMode;
 import io.quarkus.runtime.ShutdownContext;
 import io.vertx.core.Vertx;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Gives Quarkus's separate gRPC server the builder of {@link EtcdServer}. Quarkus finds this class
- * through {@code META-INF/services}. By default, Quarkus wraps every service into interceptors for
- * CDI's request scope and a Vert.x context, and runs every step of a call as a separate task. No
- * service here needs either, and they would cost more than the call itself. Quarkus still decides
- * when and where the server listens, and when it stops.
+ * Makes {@link EtcdServer} the separate gRPC server of Quarkus, which finds this class through
+ * {@code META-INF/services}. Quarkus adds the {@code @GrpcService} beans, and decides when and
+ * where the server listens and when it stops. Quarkus 4 has no separate server, so only this class
+ * depends on it.
  */
 public final class EtcdServerProvider implements GrpcBuilderProvider<EtcdServerProvider.Builder> {
-  /** Keeps the services of {@link EtcdServer}, and ignores the ones that Quarkus has wrapped. */
+  /** Collects the services of Quarkus for {@link EtcdServer}. */
   public static final class Builder extends ForwardingServerBuilder<Builder> {
     private final EtcdServer etcd;
-    private final ServerBuilder<?> delegate;
+    private final NettyServerBuilder delegate;
+    private final List<ServerServiceDefinition> beans = new ArrayList<>();
 
     private Builder(EtcdServer etcd, InetSocketAddress address) {
       this.etcd = etcd;
-      delegate = etcd.server(address);
+      delegate = NettyServerBuilder.forAddress(address);
     }
 
     @Override
@@ -41,14 +44,23 @@ public final class EtcdServerProvider implements GrpcBuilderProvider<EtcdServerP
       return delegate;
     }
 
+    /**
+     * Adds the service as its bean has bound it. The interceptors of Quarkus need an event loop of
+     * Vert.x, and this port has event loops of its own.
+     */
     @Override
-    public Builder addService(ServerServiceDefinition service) {
+    public Builder addService(ServerServiceDefinition intercepted) {
+      var name = intercepted.getServiceDescriptor().getName();
+      GrpcServerRecorder.getServices().stream()
+          .map(bean -> bean.definition)
+          .filter(service -> service.getServiceDescriptor().getName().equals(name))
+          .forEach(beans::add);
       return this;
     }
 
     @Override
     public Server build() {
-      return etcd.opened(delegate.build());
+      return etcd.build(delegate, beans);
     }
   }
 

@@ -3,19 +3,31 @@ package dev.kelvin.api.etcd;
 import static dev.kelvin.api.etcd.RequestParser.parse;
 
 import dev.kelvin.api.LockRequests;
+import dev.kelvin.proto.v3lockpb.LockGrpc;
 import dev.kelvin.proto.v3lockpb.LockRequest;
 import dev.kelvin.proto.v3lockpb.UnlockRequest;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.quarkus.grpc.GrpcService;
 import java.util.Map;
 
 /** The service {@code v3lockpb.Lock}. */
-final class LockService {
+@GrpcService
+final class LockService implements BindableService {
+  private final ServiceContext context;
   private final LockRequests locks;
 
-  LockService(LockRequests locks) {
-    this.locks = locks;
+  LockService(ServiceContext context) {
+    this.context = context;
+    locks = new LockRequests(context.lockWaiters, context.requests);
   }
 
-  Map<String, Call.Method> methods() {
+  @Override
+  public ServerServiceDefinition bindService() {
+    return context.bind(LockGrpc.getServiceDescriptor(), methods(), Map.of());
+  }
+
+  private Map<String, Call.Method> methods() {
     return Map.of(
         "Lock",
         (in, call) -> locks.lock(parse(LockRequest.parser(), in), call),

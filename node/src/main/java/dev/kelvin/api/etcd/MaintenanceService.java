@@ -17,37 +17,59 @@ import dev.kelvin.proto.etcdserverpb.DowngradeRequest;
 import dev.kelvin.proto.etcdserverpb.DowngradeResponse;
 import dev.kelvin.proto.etcdserverpb.HashKVRequest;
 import dev.kelvin.proto.etcdserverpb.HashRequest;
+import dev.kelvin.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kelvin.proto.etcdserverpb.MoveLeaderRequest;
 import dev.kelvin.proto.etcdserverpb.MoveLeaderResponse;
 import dev.kelvin.proto.etcdserverpb.StatusRequest;
 import dev.kelvin.proto.etcdserverpb.StatusResponse;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.store.Outcome;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.quarkus.grpc.GrpcService;
+import jakarta.annotation.PreDestroy;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * The service {@code etcdserverpb.Maintenance}, except for snapshots: status, alarms, hashes,
- * defragmentation and leadership transfer.
+ * The service {@code etcdserverpb.Maintenance}: snapshots, status, alarms, hashes, defragmentation
+ * and leadership transfer.
  */
-final class MaintenanceService {
+@GrpcService
+final class MaintenanceService implements BindableService {
   /** Two numbers, or a semantic version. */
   private static final Pattern VERSION =
       Pattern.compile("\\d+\\.\\d+(\\.\\d+(-[0-9A-Za-z.-]+)?(\\+[0-9A-Za-z.-]+)?)?");
 
+  private final ServiceContext context;
   private final Node node;
   private final RequestHandler requests;
   private final ResponseEncoder answers;
+  private final SnapshotService snapshots;
 
-  MaintenanceService(Node node, RequestHandler requests, ResponseEncoder answers) {
-    this.node = node;
-    this.requests = requests;
-    this.answers = answers;
+  MaintenanceService(ServiceContext context) {
+    this.context = context;
+    node = context.node;
+    requests = context.requests;
+    answers = context.answers;
+    snapshots =
+        new SnapshotService(
+            node, requests, context.eventLoops, context.openStreams, context.acceptor);
   }
 
-  Map<String, Call.Method> methods() {
+  @Override
+  public ServerServiceDefinition bindService() {
+    return context.bind(MaintenanceGrpc.getServiceDescriptor(), methods(), snapshots.streams());
+  }
+
+  @PreDestroy
+  void close() {
+    snapshots.close();
+  }
+
+  private Map<String, Call.Method> methods() {
     return Map.of(
         "Status",
         (in, call) -> answer(parse(StatusRequest.parser(), in), call, true, this::status),

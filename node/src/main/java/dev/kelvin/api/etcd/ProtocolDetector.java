@@ -1,8 +1,6 @@
 package dev.kelvin.api.etcd;
 
-import dev.kelvin.transport.GrpcSetup;
-import io.grpc.netty.GrpcHttp2ConnectionHandler;
-import io.grpc.netty.InternalProtocolNegotiator;
+import dev.kelvin.transport.GrpcInternals;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -20,7 +18,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
   private static final String HTTP2 = "PRI";
 
   private final ChannelHandler http2;
-  private final GrpcHttp2ConnectionHandler connection;
+  private final Runnable release;
   private final HttpRelay relay;
 
   /** The event with which grpc-java begins to set up the connection. */
@@ -28,20 +26,17 @@ final class ProtocolDetector extends ByteToMessageDecoder {
 
   private boolean relayed;
 
-  private ProtocolDetector(
-      ChannelHandler http2, GrpcHttp2ConnectionHandler connection, HttpRelay relay) {
+  private ProtocolDetector(ChannelHandler http2, Runnable release, HttpRelay relay) {
     this.http2 = http2;
-    this.connection = connection;
+    this.release = release;
     this.relay = relay;
   }
 
   /**
    * @param http2 sets up the connections that do not speak HTTP/1.1
    */
-  static InternalProtocolNegotiator.ProtocolNegotiator negotiator(
-      InternalProtocolNegotiator.ProtocolNegotiator http2, HttpRelay relay) {
-    return new GrpcSetup(
-        http2, connection -> new ProtocolDetector(http2.newHandler(connection), connection, relay));
+  static GrpcInternals.Negotiator negotiator(GrpcInternals.Negotiator http2, HttpRelay relay) {
+    return http2.after((next, release) -> new ProtocolDetector(next, release, relay));
   }
 
   @Override
@@ -79,7 +74,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
       relayed = true;
       // The gRPC server forgets this connection, and closes it neither when it stops nor because
       // there is no handshake.
-      connection.notifyUnused();
+      release.run();
       relay.connect(context);
     }
   }

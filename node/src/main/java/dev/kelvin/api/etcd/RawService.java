@@ -21,19 +21,6 @@ final class RawService {
   /**
    * @param generated names, types and schema of the service's methods
    * @param methods handlers of unary methods, by name without that of the service
-   */
-  static ServerServiceDefinition bind(
-      ServiceDescriptor generated,
-      Map<String, Call.Method> methods,
-      ResponseEncoder answers,
-      EventLoops eventLoops) {
-    return bind(generated, methods, Map.of(), answers, eventLoops);
-  }
-
-  /**
-   * As {@link #bind(ServiceDescriptor, Map, ResponseEncoder, EventLoops)}, for a service with
-   * streams.
-   *
    * @param streams handlers of streams, by name without that of the service
    */
   static ServerServiceDefinition bind(

@@ -44,11 +44,11 @@ final class Reflection {
       this.service = service;
     }
 
-    // The handler is that of the call's method, so it has the call's types.
+    // The service has only the call's method, so its handler has the call's types.
     @SuppressWarnings("unchecked")
     @Override
     public ServerCall.Listener<Q> startCall(ServerCall<Q, A> call, Metadata headers) {
-      var method = bound().getMethod(call.getMethodDescriptor().getFullMethodName());
+      var method = bound().getMethods().iterator().next();
       return ((ServerCallHandler<Q, A>) method.getServerCallHandler()).startCall(call, headers);
     }
 

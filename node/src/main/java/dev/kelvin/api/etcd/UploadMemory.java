@@ -7,11 +7,11 @@ import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
-import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
@@ -63,7 +63,7 @@ final class UploadMemory extends ServerStreamTracer.Factory {
   }
 
   /** Returns the listener that passes a connection's frames to grpc-java. */
-  Http2FrameListener bound(GrpcHttp2ConnectionHandler handler, DirectResponses out) {
+  Http2FrameListener bound(Http2ConnectionHandler handler, DirectResponses out) {
     return new Frames(handler, out);
   }
 
@@ -79,7 +79,7 @@ final class UploadMemory extends ServerStreamTracer.Factory {
     private final Http2Connection.PropertyKey uploads;
     private final DirectResponses out;
 
-    Frames(GrpcHttp2ConnectionHandler handler, DirectResponses out) {
+    Frames(Http2ConnectionHandler handler, DirectResponses out) {
       super(handler.decoder().frameListener());
       grpc = handler.decoder().frameListener();
       this.out = out;

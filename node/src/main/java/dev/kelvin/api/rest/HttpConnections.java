@@ -1,6 +1,10 @@
 package dev.kelvin.api.rest;
 
+import static dev.kelvin.transport.VertxInternals.DECODER;
+import static dev.kelvin.transport.VertxInternals.HANDLER;
+
 import dev.kelvin.transport.PortTls;
+import dev.kelvin.transport.VertxInternals;
 import io.netty.bootstrap.ChannelInitializerExtension;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -15,7 +19,6 @@ import io.quarkus.vertx.http.HttpServerOptionsCustomizer;
 import io.vertx.core.Context;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.impl.HttpServerConnection;
 import jakarta.inject.Singleton;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -23,11 +26,10 @@ import java.util.function.Supplier;
 /**
  * Adds handlers to each connection of the HTTP port. {@link SlowRequestTimeout} limits the time
  * that a request may take to arrive, because Vert.x only has a limit for connections without any
- * traffic. {@link HostCheck} removes {@code Host} headers that Vert.x cannot parse. {@link
- * RequestQueue} limits what a client can send ahead. {@link StopResponse} explains refusals while
- * the node stops. With TLS, a handler of {@link PortTls} comes first, and Vert.x gets the decrypted
- * bytes. The TLS of Quarkus and Vert.x takes no plaintext on the same port, which probes and the
- * client port need.
+ * traffic. {@link RequestQueue} limits what a client can send ahead. {@link StopResponse} explains
+ * refusals while the node stops. With TLS, a handler of {@link PortTls} comes first, and Vert.x
+ * gets the decrypted bytes. The TLS of Quarkus and Vert.x takes no plaintext on the same port,
+ * which probes and the client port need.
  *
  * <p>Netty loads this class as a service, which a system property has to enable (jvm.options). It
  * calls the class for the connections of all ports.
@@ -39,12 +41,6 @@ public final class HttpConnections extends ChannelInitializerExtension {
   /** Reads at most 16 KiB at once. Each connection can hold this much while its requests wait. */
   private static final RecvByteBufAllocator READS =
       new AdaptiveRecvByteBufAllocator(64, 2 << 10, 16 << 10).maxMessagesPerRead(16);
-
-  /** The name of the HTTP decoder in Vert.x's pipeline. */
-  private static final String DECODER = "httpDecoder";
-
-  /** The name of the last handler in Vert.x's pipeline, which takes the decoded requests. */
-  private static final String HANDLER = "handler";
 
   /** Set on connections whose clients the client port has admitted. */
   private static final AttributeKey<Boolean> RELAYED =
@@ -73,8 +69,7 @@ public final class HttpConnections extends ChannelInitializerExtension {
 
   /** Whether a request came over the client port, which has admitted its client. */
   public static boolean isRelayed(HttpServerRequest request) {
-    var connection = (HttpServerConnection) request.connection();
-    return connection.channelHandlerContext().channel().hasAttr(RELAYED);
+    return VertxInternals.handlerContext(request).channel().hasAttr(RELAYED);
   }
 
   /**
@@ -100,7 +95,6 @@ public final class HttpConnections extends ChannelInitializerExtension {
         } else {
           security.httpEntry().ifPresent(entry -> pipeline.addAfter(context.name(), null, entry));
         }
-        pipeline.addAfter(DECODER, null, new HostCheck());
         // A connection that Vert.x refuses has no such handler.
         if (pipeline.get(HANDLER) != null) {
           pipeline.addBefore(HANDLER, null, new RequestQueue(decoder));

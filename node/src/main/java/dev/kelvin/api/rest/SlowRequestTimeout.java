@@ -1,11 +1,11 @@
 package dev.kelvin.api.rest;
 
+import dev.kelvin.transport.VertxInternals;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.util.concurrent.Future;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.impl.HttpServerConnection;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jboss.logging.Logger;
@@ -38,8 +38,7 @@ final class SlowRequestTimeout extends ChannelDuplexHandler {
    * request.
    */
   static void arrived(HttpServerRequest request) {
-    var connection = (HttpServerConnection) request.connection();
-    var timeout = connection.channelHandlerContext().pipeline().get(SlowRequestTimeout.class);
+    var timeout = VertxInternals.handlerContext(request).pipeline().get(SlowRequestTimeout.class);
     // Without the options of jvm.options, a connection has no such handler.
     if (timeout != null) {
       timeout.waiting = false;

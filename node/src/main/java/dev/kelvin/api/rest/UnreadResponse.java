@@ -1,11 +1,11 @@
 package dev.kelvin.api.rest;
 
+import dev.kelvin.transport.VertxInternals;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.impl.HttpServerConnection;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -30,7 +30,7 @@ final class UnreadResponse extends IdleStateHandler {
 
   /** Watches the response to a request. Called on the event loop of the request. */
   static void watch(HttpServerRequest request, Duration patience, Runnable whenLeft) {
-    var server = server(request);
+    var server = VertxInternals.handlerContext(request);
     if (server.channel().isActive()) {
       server.pipeline().addBefore(server.name(), null, new UnreadResponse(patience, whenLeft));
     } else {
@@ -43,11 +43,7 @@ final class UnreadResponse extends IdleStateHandler {
    * received everything, and its {@code reset} never calls the end handler.
    */
   static void disconnect(HttpServerRequest request) {
-    server(request).close();
-  }
-
-  private static ChannelHandlerContext server(HttpServerRequest request) {
-    return ((HttpServerConnection) request.connection()).channelHandlerContext();
+    VertxInternals.handlerContext(request).close();
   }
 
   @Override

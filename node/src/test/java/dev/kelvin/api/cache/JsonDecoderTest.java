@@ -148,7 +148,7 @@ class JsonDecoderTest {
   @Test
   void noErrorRepeatsAPassword() {
     assertEquals(
-        refusal("not JSON near character 43"), ask("{'op':'login','user':'u','password':pencil}"));
+        refusal("not JSON near character 37"), ask("{'op':'login','user':'u','password':pencil}"));
   }
 
   @Test

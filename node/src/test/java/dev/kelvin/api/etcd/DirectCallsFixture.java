@@ -60,7 +60,11 @@ abstract class DirectCallsFixture {
     Call.Method put = (request, exchange) -> byGrpc.handle(request, exchange);
     var service =
         RawService.bind(
-            KVGrpc.getServiceDescriptor(), Map.of("Put", put), answers, new EventLoops(loops));
+            KVGrpc.getServiceDescriptor(),
+            Map.of("Put", put),
+            Map.of(),
+            answers,
+            new EventLoops(loops));
     meters.add(service);
     var streams =
         RawService.bind(
@@ -71,8 +75,16 @@ abstract class DirectCallsFixture {
             new EventLoops(loops));
     meters.add(streams);
     var uploads = new UploadMemory(MAX_UPLOADS, uploadPatience, List.of(service, streams));
+    var negotiator =
+        DirectCalls.negotiator(
+            Map.of(PUT, (request, exchange) -> direct.handle(request, exchange)),
+            uploads,
+            answers,
+            meters,
+            new ClientErrorLog(System::nanoTime, logLines::add));
     server =
-        NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        negotiator
+            .installIn(NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0)))
             .channelType(NioServerSocketChannel.class)
             .bossEventLoopGroup(loops)
             .workerEventLoopGroup(loops)
@@ -81,13 +93,6 @@ abstract class DirectCallsFixture {
             .addService(streams)
             .addStreamTracerFactory(meters)
             .addStreamTracerFactory(uploads)
-            .protocolNegotiator(
-                DirectCalls.negotiator(
-                    Map.of(PUT, (request, exchange) -> direct.handle(request, exchange)),
-                    uploads,
-                    answers,
-                    meters,
-                    new ClientErrorLog(System::nanoTime, logLines::add)))
             .permitKeepAliveTime(1, TimeUnit.HOURS)
             .build()
             .start();

@@ -42,8 +42,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
-import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -62,26 +60,22 @@ class EtcdServerTest {
 
   private final FakeNode node = new FakeNode();
   private final ReadPool pool = new ReadPool(1, 16);
-  private final HealthService health = new HealthService();
-  private EtcdServer etcd;
+  private ClientPort clientPort;
   private ManagedChannel channel;
 
   @BeforeEach
   void open() throws Exception {
     var limits = new Limits(1 << 20, 128, 0);
-    var streams = new StreamSettings(Duration.ofMinutes(10), Duration.ofSeconds(1));
     var requests = Handlers.of(node, limits, pool);
-    etcd =
-        new EtcdServer(
-            node, limits, streams, requests, health, HttpRelayTest.NO_HTTP, PortTls.NONE, 1);
-    var server = etcd.opened(etcd.server(new InetSocketAddress("127.0.0.1", 0)).build()).start();
-    channel = NettyChannelBuilder.forAddress("127.0.0.1", server.getPort()).usePlaintext().build();
+    clientPort = new ClientPort(node, limits, requests, HttpRelayTest.NO_HTTP, PortTls.NONE);
+    channel =
+        NettyChannelBuilder.forAddress("127.0.0.1", clientPort.number()).usePlaintext().build();
   }
 
   @AfterEach
   void close() {
     channel.shutdownNow();
-    etcd.close();
+    clientPort.close();
     pool.close();
   }
 
@@ -135,7 +129,7 @@ class EtcdServerTest {
     // On the same connection, so behind them.
     KVGrpc.newBlockingStub(channel).put(put(1));
     long begin = System.nanoTime();
-    etcd.drain();
+    clientPort.etcd.drain();
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
     for (var stream : streams) {
       var status = stream.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
@@ -239,7 +233,7 @@ class EtcdServerTest {
   /** One that was on its way when the node began to stop. */
   @Test
   void aHealthWatchAfterTheStopIsEndedToo() throws Exception {
-    health.stop();
+    clientPort.health.stop();
     var status =
         begin(HealthGrpc.getWatchMethod(), HealthCheckRequest.getDefaultInstance())
             .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
@@ -255,7 +249,7 @@ class EtcdServerTest {
     for (long begin = System.nanoTime(); node.replica.proposals.get() < 2; Thread.onSpinWait()) {
       assertTrue(System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS), "in vain");
     }
-    etcd.drain();
+    clientPort.etcd.drain();
     for (var call : List.of(direct, inFrames)) {
       var status = call.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
       assertEquals(Status.Code.UNAVAILABLE, status.getCode(), status::toString);

@@ -27,7 +27,6 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -53,7 +52,7 @@ class HttpRelayTest {
   private final byte[] longAnswer = new byte[LONG];
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private HttpServer http;
-  private EtcdServer etcd;
+  private ClientPort clientPort;
   private int port;
 
   private static ServerAddresses addresses(InetSocketAddress http) {
@@ -83,17 +82,14 @@ class HttpRelayTest {
 
   private void open(ServerAddresses addresses) throws IOException {
     var limits = new Limits(1 << 20, 128, 0);
-    var streams = new StreamSettings(Duration.ofMinutes(10), Duration.ofSeconds(1));
     var requests = Handlers.of(node, limits, pool);
-    var health = new HealthService();
-    etcd = new EtcdServer(node, limits, streams, requests, health, addresses, PortTls.NONE, 1);
-    var server = etcd.opened(etcd.server(new InetSocketAddress("127.0.0.1", 0)).build());
-    port = server.start().getPort();
+    clientPort = new ClientPort(node, limits, requests, addresses, PortTls.NONE);
+    port = clientPort.number();
   }
 
   @AfterEach
   void close() {
-    etcd.close();
+    clientPort.close();
     pool.close();
     http.stop(0);
     threads.shutdownNow();
@@ -154,7 +150,7 @@ class HttpRelayTest {
     var waiting = new ArrayList<Socket>();
     try (var busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       fill(busy.getLocalSocketAddress(), waiting);
-      etcd.close();
+      clientPort.close();
       open(addresses((InetSocketAddress) busy.getLocalSocketAddress()));
       try (var client = SocketChannel.open(new InetSocketAddress("127.0.0.1", port))) {
         client.configureBlocking(false);
@@ -217,7 +213,7 @@ class HttpRelayTest {
       socket.getOutputStream().write(request("/health", "keep-alive"));
       assertEquals('H', socket.getInputStream().read());
       long begin = System.nanoTime();
-      etcd.drain();
+      clientPort.etcd.drain();
       long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
       assertTrue(millis < EtcdServer.DRAIN_MILLIS, () -> "waited for " + millis + " ms");
       socket.getInputStream().readAllBytes();
@@ -226,7 +222,7 @@ class HttpRelayTest {
 
   @Test
   void aClientThatComesBeforeTheHttpPortIsOpenIsToldSo() throws Exception {
-    etcd.close();
+    clientPort.close();
     open(NO_HTTP);
     try (var socket = connect()) {
       socket.getOutputStream().write(request("/health", "keep-alive"));

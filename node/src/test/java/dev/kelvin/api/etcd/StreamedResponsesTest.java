@@ -48,7 +48,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import java.lang.reflect.Proxy;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -61,10 +60,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /** Lists of some MiB on a node that may hold little of them. */
+@Tag("beside-others")
+@Tag("slow")
 class StreamedResponsesTest {
   private static final int KEYS = 400;
   private static final int VALUE_BYTES = 10_000;
@@ -79,7 +81,7 @@ class StreamedResponsesTest {
   private ReadPool pool;
   private final List<ManagedChannel> channels = new ArrayList<>();
   private Store store;
-  private EtcdServer etcd;
+  private ClientPort clientPort;
   private Server server;
   private KVGrpc.KVBlockingStub stub;
 
@@ -98,13 +100,9 @@ class StreamedResponsesTest {
     node.reader = store;
     pool = new ReadPool(2, 100);
     var limits = new Limits(MAX_REQUEST_BYTES, 128);
-    var streams = new StreamSettings(Duration.ofMinutes(1), Duration.ofSeconds(1));
-    var health = new HealthService();
     var requests = Handlers.of(node, limits, pool, new ResponseLimits(ANSWER_BYTES, patience));
-    etcd =
-        new EtcdServer(
-            node, limits, streams, requests, health, HttpRelayTest.NO_HTTP, PortTls.NONE, 1);
-    server = etcd.server(new InetSocketAddress("127.0.0.1", 0)).build().start();
+    clientPort = new ClientPort(node, limits, requests, HttpRelayTest.NO_HTTP, PortTls.NONE);
+    server = clientPort.server;
     stub = KVGrpc.newBlockingStub(channel());
   }
 
@@ -112,7 +110,7 @@ class StreamedResponsesTest {
   void close() throws Exception {
     channels.forEach(ManagedChannel::shutdownNow);
     server.shutdownNow().awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS);
-    etcd.close();
+    clientPort.close();
     pool.close();
     store.close();
   }

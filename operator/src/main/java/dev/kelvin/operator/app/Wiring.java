@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.extended.leaderelection.LeaderCallbacks;
 import io.javaoperatorsdk.operator.api.config.LeaderElectionConfiguration;
+import io.javaoperatorsdk.operator.api.config.LeaderElectionConfigurationBuilder;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.arc.Unremovable;
 import io.quarkus.runtime.ShutdownEvent;
@@ -161,15 +162,11 @@ class Wiring {
             () ->
                 new IllegalArgumentException(
                     "KELVIN_LEADER_ELECTION needs POD_NAMESPACE, where the lease is to be"));
-    return new LeaderElectionConfiguration(
-        settings.leaseName(),
-        namespace,
-        LeaderElectionConfiguration.LEASE_DURATION_DEFAULT_VALUE,
-        LeaderElectionConfiguration.RENEW_DEADLINE_DEFAULT_VALUE,
-        LeaderElectionConfiguration.RETRY_PERIOD_DEFAULT_VALUE,
-        hostname,
-        new LeaderCallbacks(() -> {}, () -> stopWorking(lease), leader -> {}),
-        false);
+    return LeaderElectionConfigurationBuilder.aLeaderElectionConfiguration(settings.leaseName())
+        .withLeaseNamespace(namespace)
+        .withIdentity(hostname)
+        .withLeaderCallbacks(new LeaderCallbacks(() -> {}, () -> stopWorking(lease), leader -> {}))
+        .build();
   }
 
   /**
