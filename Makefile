@@ -6,9 +6,15 @@ jdk_candidates = $(JAVA_HOME) $(patsubst %/bin/javac,%,$(realpath $(shell comman
   $(wildcard /usr/lib/jvm/*25* /Library/Java/JavaVirtualMachines/*25*/Contents/Home $(HOME)/.sdkman/candidates/java/25*)
 JDK := $(shell for d in $(jdk_candidates); do \
   [ -x "$$d/bin/javac" ] && "$$d/bin/javac" -version 2>&1 | grep -q '^javac 25' && echo "$$d" && break; done)
-MVN = JAVA_HOME="$(JDK)" mvn -B -q
+MVN = JAVA_HOME="$(JDK)" bin/maven -q
 # Packages these modules, quietly.
 BUILD = @JAVA_HOME="$(JDK)" bin/build
+# Runs tests with these arguments of Maven, and ends with what was slow or skipped.
+RUN_TESTS = @JAVA_HOME="$(JDK)" bin/run-tests $@
+# Runs tests of the node as it was built last. The phase only lets the modules find each other.
+NODE_TESTS = $(RUN_TESTS) -pl node -am compile -Dmaven.main.skip -Dprotobuf.skip -Dspotless.check.skip \
+  failsafe:integration-test@alone failsafe:integration-test@beside-others failsafe:verify
+E2E_TESTS = $(RUN_TESTS) -Pe2e -pl e2e -am verify -Dtest=none
 
 # Simulation: how many fresh seeds, or the one to replay.
 SEEDS ?= 1000
@@ -19,7 +25,7 @@ SECONDS ?= 60
 PROGRAMS ?= 2000
 # Fuzzing of the protocols: how many frames (SEED: the one to draw them from).
 FRAMES ?= 1000000
-# End to end: one scenario only, for example QuickStartIT.
+# One test class only, for test and e2e.
 TEST ?=
 # Extra options for the comparison with etcd.
 BENCH ?=
@@ -28,11 +34,11 @@ PREFIX ?= /usr/local
 VERSION ?=
 
 .DEFAULT_GOAL := help
-.PHONY: help run test compatibility sim chaos differential fuzz bench image package install charts release e2e manifests \
-  format clean jdk
+.PHONY: help run test test-slow test-packages compatibility soak sim chaos differential fuzz bench image package install \
+  charts release e2e manifests format clean jdk
 
 help: ## lists the targets
-	@awk -F ':.*## ' '/^[a-z0-9]+:.*## / {printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 jdk:
 	@[ -n "$(JDK)" ] || { echo "no JDK 25 found: install one (for example Temurin 25) or point JAVA_HOME at it" >&2; exit 1; }
@@ -42,13 +48,37 @@ run: jdk ## runs three nodes on this machine until Ctrl-C, with their data under
 	$(BUILD) -pl node -am
 	@JAVA_HOME="$(JDK)" bin/local-cluster
 
-test: jdk ## runs the unit and integration tests, with short forms of sim, chaos, differential and fuzz
-	@JAVA_HOME="$(JDK)" mvn -B -T 2 verify
-
-compatibility: jdk ## upgrades a cluster of the first release to this build, and takes the upgrade back
+test: jdk ## runs the linters and the quick tests; TEST=CrashIT for one class, quick or not
+ifeq ($(TEST),)
+	$(RUN_TESTS) -T 2 verify '-Dkelvin.test.tags=!slow & !release'
+else ifneq ($(filter %Test,$(TEST)),)
+	@modules=$$(find */src/test -name '$(TEST).java' | cut -d / -f 1 | paste -s -d , -); \
+	  [ -n "$$modules" ] || { echo "make test: finds no $(TEST).java" >&2; exit 1; }; \
+	  JAVA_HOME="$(JDK)" bin/run-tests $@ -pl "$$modules" -am test '-Dtest=$(TEST)'
+else
+	@[ -n "$$(find node/src/test -name '$(TEST).java')" ] || \
+	  { echo "make test: finds no $(TEST).java in node/; a test in e2e/ runs with make e2e TEST=$(TEST)" >&2; exit 1; }
 	$(BUILD) -pl node -am
-	@JAVA_HOME="$(JDK)" mvn -B -pl node -am test-compile failsafe:integration-test failsafe:verify \
-	  -Dit.test=RollingUpgrade -Dfailsafe.failIfNoSpecifiedTests=false
+	$(NODE_TESTS) '-Dit.test=$(TEST)'
+endif
+
+test-slow: jdk ## runs the slower tests of nodes, with short forms of chaos, differential and fuzz
+	$(BUILD) -pl node -am
+	$(NODE_TESTS) '-Dit.test=*IT,*Test' '-Dkelvin.test.tags=slow & !release'
+
+test-packages: jdk ## installs the archive and the Debian package in containers without Java (needs Docker)
+	$(BUILD) -pl node -am
+	$(E2E_TESTS) -Dit.test=PackagesIT
+
+compatibility: jdk ## upgrades a cluster of the last release to this build, and takes the upgrade back
+	$(BUILD) -pl node -am
+	$(NODE_TESTS) -Dit.test=RollingUpgrade
+
+soak: sim chaos differential fuzz ## runs sim, chaos, differential, fuzz, the long forms of other tests, and the upgrade from the first release
+	$(RUN_TESTS) -pl node,operator -am verify '-Dkelvin.test.tags=any() | none()' \
+	  -Dtest=RandomNetworkTest,DurableLogTest,FullDiskTest,ModelClusterTest \
+	  -Draft.seeds=$(SEEDS) -Dkelvin.log.seeds=$(SEEDS) -Dkelvin.operator.seeds=$(SEEDS) \
+	  -Dit.test=EtcdctlToolsIT,PlannedChangesIT,RollingUpgrade -Dkelvin.stops=10 -Dkelvin.upgrade.from=8a728fc
 
 sim: jdk ## simulates clusters with faults: SEEDS=1000 clusters, or one again with SEED=n
 	@$(MVN) -pl node -am test-compile
@@ -86,7 +116,7 @@ install: jdk ## installs Kelvin under PREFIX=/usr/local, with a Java of its own
 charts: ## packages the Helm charts in dist/
 	@mkdir -p dist && helm package --destination dist charts/kelvin-operator charts/kelvin-cluster
 
-release: jdk ## makes all that a release has in dist/, from the last commit: VERSION=1.2.3
+release: jdk ## soaks and tests the last commit, and makes all that a release has in dist/: VERSION=1.2.3
 	@JAVA_HOME="$(JDK)" bin/release $(VERSION)
 
 e2e: jdk ## tests on a real Kubernetes: K3s in Docker, or KUBECONFIG with E2E_KUBECONFIG=true; TEST=QuickStartIT for one
@@ -95,8 +125,7 @@ e2e: jdk ## tests on a real Kubernetes: K3s in Docker, or KUBECONFIG with E2E_KU
 	@[ "$$E2E_KUBECONFIG" = true ] || docker version >/dev/null 2>&1 || { echo "make e2e: needs Docker to start K3s in," \
 	  "and none answers; or a cluster: E2E_KUBECONFIG=true KUBECONFIG=FILE" >&2; exit 1; }
 	@[ "$$E2E_KUBECONFIG" = true ] || $(MAKE) --no-print-directory image
-	@JAVA_HOME="$(JDK)" mvn -B -Pe2e -pl e2e -am verify -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \
-	  $(if $(TEST),-Dit.test=$(TEST))
+	$(E2E_TESTS) '-Dit.test=$(if $(TEST),$(TEST),*IT,!PackagesIT)'
 
 manifests: ## writes deploy/kelvin-operator.yaml, and the copy of crds/ in the chart (needs helm)
 	@bin/manifests

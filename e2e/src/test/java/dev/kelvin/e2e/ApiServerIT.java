@@ -28,13 +28,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.Network;
 
 /** A Kubernetes API server and its controllers, which keep their objects in three Kelvin nodes. */
-@Order(Kubernetes.BEFORE_SHARED)
+@Tag(Kubernetes.BEFORE_SHARED)
 class ApiServerIT {
   private static final Duration COMPACTION = Duration.ofSeconds(10);
   private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -10,8 +10,10 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The charts as Helm sees them: their life on a cluster, and what is made from them. */
+@Isolated("replaces the operator")
 class ChartsIT {
   @RegisterExtension static final Scenario SCENARIO = new Scenario();
 

@@ -10,15 +10,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The node's image in Docker alone, as people first meet it. */
-@Order(Kubernetes.BEFORE_SHARED)
+@Tag(Kubernetes.BEFORE_SHARED)
 class ImagesIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final String NAME = "kelvin-e2e";
@@ -109,9 +108,8 @@ class ImagesIT {
 
   /** Of the last commit, with nothing built before. */
   @Test
+  @Tag("release")
   void dockerBuildsTheImageFromTheUrlOfARepository(@TempDir Path directory) throws Exception {
-    Assumptions.assumeTrue(
-        Project.RELEASE, "takes seven minutes, so only with -Dkelvin.release=true");
     shell.run("git clone --quiet --bare . %s/kelvin.git".formatted(directory));
     shell.run("git -C %s/kelvin.git branch --force released HEAD".formatted(directory));
     int port = freePort();

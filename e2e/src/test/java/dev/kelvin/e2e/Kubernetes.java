@@ -33,10 +33,10 @@ final class Kubernetes {
           System.getenv("KELVIN_OTHER_VERSION"), Project.version() + "-again");
 
   /**
-   * The place of the test classes that do not use the shared cluster. They run before it starts,
+   * The tag of the test classes that do not use the shared cluster. They run before it starts,
    * because it takes CPU even when it is idle.
    */
-  static final int BEFORE_SHARED = 1;
+  static final String BEFORE_SHARED = "before-shared";
 
   private static final String K3S =
       Objects.requireNonNullElse(System.getenv("KELVIN_K3S_IMAGE"), "rancher/k3s:v1.34.1-k3s1");
@@ -79,7 +79,7 @@ final class Kubernetes {
   }
 
   /** The operator runs, as the chart installs it. It is installed only if it is not so already. */
-  void withOperator() {
+  synchronized void withOperator() {
     if (plainOperator != null && plainOperator.equals(operatorRevision())) {
       return;
     }

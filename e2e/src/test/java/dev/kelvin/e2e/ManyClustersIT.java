@@ -12,8 +12,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Two clusters and ten small ones in one namespace: none notices the others. */
+@Isolated("measures the operator")
 class ManyClustersIT {
   @RegisterExtension static final Scenario SCENARIO = new Scenario();
 

@@ -8,8 +8,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Nobody watches over a cluster for a while, or another one does. */
+@Isolated("replaces the operator")
 class OperatorAwayIT {
   @RegisterExtension static final Scenario SCENARIO = new Scenario();
 

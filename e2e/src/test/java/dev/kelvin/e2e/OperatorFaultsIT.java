@@ -11,11 +11,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * The operator halts as if killed before and after every kind of step, and after it again in each
  * thing that it does for a cluster: what comes of it is the same as without.
  */
+@Isolated("replaces the operator")
 class OperatorFaultsIT {
   @RegisterExtension static final Scenario SCENARIO = new Scenario();
 

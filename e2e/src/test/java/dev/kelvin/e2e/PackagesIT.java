@@ -8,14 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The archive and the Debian package of what is built, on machines without Java. */
-@Order(Kubernetes.BEFORE_SHARED)
+@Tag(Kubernetes.BEFORE_SHARED)
 class PackagesIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -30,8 +29,6 @@ class PackagesIT {
 
   @BeforeAll
   static void build() {
-    Assumptions.assumeTrue(
-        Project.RELEASE, "takes five minutes, so only with -Dkelvin.release=true");
     SHELL.run("bin/package " + packages);
   }
 
@@ -50,6 +47,7 @@ class PackagesIT {
   }
 
   @Test
+  @Tag("release")
   void theSameBuildGivesTheSamePackages(@TempDir Path again) {
     SHELL.run("bin/package " + again);
     SHELL.run("diff -r %s %s".formatted(packages, again));

@@ -11,8 +11,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** An application's chart that brings operator and cluster, and releases of any name and place. */
+@Isolated("replaces the operator")
 class ParentChartIT {
   @RegisterExtension static final Scenario SCENARIO = new Scenario();
 

@@ -7,8 +7,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Nodes and operator run where the restricted Pod Security Standard is enforced. */
+@Isolated("restarts the operator")
 class PodSecurityIT {
   @RegisterExtension static final Scenario SCENARIO = new Scenario();
 

@@ -11,9 +11,6 @@ final class Project {
   static final Path ROOT =
       Path.of(System.getProperty("kelvin.root", "..")).toAbsolutePath().normalize();
 
-  /** Whether what only a release needs is tested, too. */
-  static final boolean RELEASE = Boolean.getBoolean("kelvin.release");
-
   private static final Pattern VERSION =
       Pattern.compile("^ {2}<version>(.+)</version>$", Pattern.MULTILINE);
 

@@ -7,8 +7,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Two operators in one namespace, each for namespaces of its own, one of which goes. */
+@Isolated("replaces the operator")
 class SharedOperatorIT {
   @RegisterExtension static final Scenario SCENARIO = new Scenario();
 

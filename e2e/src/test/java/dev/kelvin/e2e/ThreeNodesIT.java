@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * that was acknowledged is lost; and what is done in order, as a drain, no client notices.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Order(Kubernetes.BEFORE_SHARED)
+@Tag(Kubernetes.BEFORE_SHARED)
 class ThreeNodesIT {
   @RegisterExtension
   @Order(1)

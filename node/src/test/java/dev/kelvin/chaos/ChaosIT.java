@@ -1,25 +1,23 @@
 package dev.kelvin.chaos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A little of what {@code make chaos} does at length. */
+/** A little of what {@code make chaos} does at length, and with fresh seeds. */
+@Tag("slow")
 class ChaosIT {
   private static final int SECONDS = 8;
   private static final Path DIRECTORY = Path.of("target", "chaos");
 
   @Test
   void faultsOfAFixedSeedLeaveNoTrace() throws Exception {
-    assertEquals(List.of(), new ChaosRun(4, SECONDS, DIRECTORY, false, System.out).run());
-  }
-
-  @Test
-  void faultsOfAFreshSeedLeaveNoTrace() throws Exception {
-    long seed = ThreadLocalRandom.current().nextLong(1_000_000_000L);
-    assertEquals(List.of(), new ChaosRun(seed, SECONDS, DIRECTORY, false, System.out).run());
+    var chaos = new ChaosRun(4, SECONDS, DIRECTORY, false, System.out);
+    assertEquals(List.of(), chaos.run());
+    assumeTrue(chaos.linksCut(), "faults of links need root, ip and tc; the other faults passed");
   }
 }

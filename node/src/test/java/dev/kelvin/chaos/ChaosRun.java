@@ -83,6 +83,7 @@ final class ChaosRun {
   private final long began = System.nanoTime();
   private final AtomicInteger ids = new AtomicInteger();
   private final List<String> violations = new ArrayList<>();
+  private boolean linksCut;
   private final Counts operations = new Counts();
 
   /** Keys of earlier rounds as they were last seen. */
@@ -118,11 +119,12 @@ final class ChaosRun {
   List<String> run() throws IOException, InterruptedException {
     out.printf("chaos: again with: make chaos SECONDS=%d SEED=%d%n", seconds, seed);
     var links = links();
+    linksCut = links.canBeCut();
     var cluster = new Cluster(directory, links, this::complain);
     // Also after Ctrl-C.
     var hook = new Thread(cluster::close);
     Runtime.getRuntime().addShutdownHook(hook);
-    var faults = new Faults(cluster, new Schedule(seed, links.canBeCut()), this::tell);
+    var faults = new Faults(cluster, new Schedule(seed, linksCut), this::tell);
     try {
       long start = System.nanoTime();
       cluster.found();
@@ -142,7 +144,7 @@ final class ChaosRun {
         if (seconds >= SECONDS_FOR_ALL_KINDS) {
           faults.never().forEach(kind -> complain("never happened: " + kind.text()));
         }
-        report(faults, terms, links.canBeCut());
+        report(faults, terms);
       }
     } finally {
       cluster.close();
@@ -157,6 +159,11 @@ final class ChaosRun {
       out.printf("chaos: again with: make chaos SECONDS=%d SEED=%d%n", seconds, seed);
     }
     return violations();
+  }
+
+  /** Whether faults of links were among those that the run drew from. */
+  boolean linksCut() {
+    return linksCut;
   }
 
   private Links links() {
@@ -435,7 +442,7 @@ final class ChaosRun {
     }
   }
 
-  private void report(Faults faults, Terms terms, boolean linksCut) {
+  private void report(Faults faults, Terms terms) {
     var table = new StringBuilder("chaos: report%n".formatted());
     table.append(operations.table());
     line(table, givenUp, "requests that failed for 5 s");

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kelvin.process.Tools;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -212,6 +213,7 @@ class UsersTest {
   @Test
   @EnabledOnOs(OS.LINUX)
   void passwordsAreAskedForOnTheTerminalWithoutEcho() throws Exception {
+    Tools.assumeOnPath("script");
     var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     var command =
         "\"$JAVA\" --sun-misc-unsafe-memory-access=allow -Dkelvin.terminal=true -cp \"$CLASSES\" "

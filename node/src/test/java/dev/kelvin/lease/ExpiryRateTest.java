@@ -7,9 +7,12 @@ import dev.kelvin.store.CommandKind;
 import dev.kelvin.store.Feed;
 import dev.kelvin.store.PutWithTtl;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How many leases end at a time, so that their ends leave room for other entries of the log. */
+@Tag("beside-others")
+@Tag("slow")
 class ExpiryRateTest extends LessorFixture {
   @Test
   void aNewLeaderLimitsTheRateOfExpiries() {

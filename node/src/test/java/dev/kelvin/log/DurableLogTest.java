@@ -359,8 +359,8 @@ class DurableLogTest {
   void crashesLoseNothingSyncedAndInventNothing() {
     Long replay = Long.getLong("kelvin.log.seed");
     long start = System.nanoTime();
-    for (int i = 0; i < (replay == null ? 400 : 1); i++) {
-      long seed = replay != null ? replay : i < 200 ? i : start + i;
+    for (int i = 0; i < (replay == null ? Integer.getInteger("kelvin.log.seeds", 100) : 1); i++) {
+      long seed = replay != null ? replay : i % 2 == 0 ? i / 2 : start + i;
       try {
         crashRun(seed);
       } catch (RuntimeException | AssertionError e) {

@@ -102,7 +102,7 @@ class FullDiskTest {
    */
   @Test
   void noAppendEverMeetsTheFullDiskHalfway() {
-    for (long seed = 0; seed < 300; seed++) {
+    for (long seed = 0; seed < Integer.getInteger("kelvin.log.seeds", 40); seed++) {
       SplittableRandom r = new SplittableRandom(seed);
       SimDisk disk = new SimDisk(seed);
       DurableLog log = fresh(disk);

@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members that get new addresses while they cannot hear of each other. */
+@Tag("slow")
 class AddressChangeIT {
   @TempDir Path dir;
   private LocalCluster cluster;

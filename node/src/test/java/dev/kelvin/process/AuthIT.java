@@ -407,7 +407,7 @@ class AuthIT {
   /** Also shows that a user and its tokens outlive a restart. */
   @Test
   void theSessionOfTheDocumentWorks() throws Exception {
-    Etcdctl.assumeThere(AuthIT.class);
+    Tools.assumeOnPath("etcdctl");
     try (var fresh = new NodeProcess(dir, "fresh").start("--bootstrap").awaitReady()) {
       for (var step : DocumentSession.read(DOCUMENT)) {
         var shell = new ProcessBuilder("sh", "-c", step.command());

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
@@ -44,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots taken of a cluster that is written to, and clusters founded from them. */
 @Tag("beside-others")
+@Tag("slow")
 class BackupIT {
   private static final long LEASE = 0x1ea5e;
 
@@ -189,13 +189,7 @@ class BackupIT {
 
   @Test
   void etcdctlSavesWhatANewClusterIsFoundedFromWithRevisionsSkipped() throws Exception {
-    boolean there = false;
-    try {
-      there = run(List.of("etcdctl", "version")).exit == 0;
-    } catch (IOException e) {
-      System.out.println("*** NOT TESTED: etcdctl (3.6 or later) is not on PATH: BackupIT ***");
-    }
-    assumeTrue(there, "etcdctl is not on PATH");
+    Tools.assumeOnPath("etcdctl");
     var file = dir.resolve("etcdctl.db");
     var node = cluster.nodes.getLast();
     var saved =

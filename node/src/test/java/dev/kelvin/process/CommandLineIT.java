@@ -24,12 +24,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code kelvin}, the command line, against three real nodes. */
+@Tag("slow")
 class CommandLineIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final Path DOCUMENT = Path.of("..", "docs", "cli.md");
@@ -184,7 +186,7 @@ class CommandLineIT {
 
   @Test
   void jsonEqualsThatOfEtcdctl() {
-    Etcdctl.assumeThere(CommandLineIT.class);
+    Tools.assumeOnPath("etcdctl");
     var node = cluster.nodes.getFirst();
     var etcdctl = new Etcdctl(node.clientAddress());
     var one = KelvinCommand.of(node);
@@ -203,7 +205,7 @@ class CommandLineIT {
 
   @Test
   void usersAndRolesAreShownAsByEtcdctl() {
-    Etcdctl.assumeThere(CommandLineIT.class);
+    Tools.assumeOnPath("etcdctl");
     var node = cluster.nodes.getFirst();
     var etcdctl = new Etcdctl(node.clientAddress());
     var one = KelvinCommand.of(node);

@@ -7,6 +7,7 @@ import dev.kelvin.checker.process.NodeProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ class CrashIT {
   @TempDir Path dir;
 
   @Test
+  @Tag("slow")
   void theLeaderKilledUnderLoadLosesNothingAndStopsNothing() throws Exception {
     try (var cluster = LocalCluster.start(dir);
         var writers = new Writers(cluster.nodes, WRITERS)) {

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes whose disks fill up, by their own writes and from outside, and empty again. */
 @Tag("beside-others")
+@Tag("slow")
 class DiskTroubleIT {
   private static final String[] SMALL = {
     "--log-segment-size", "4MiB",

@@ -9,11 +9,9 @@ import java.util.Optional;
 final class Etcd {
   private Etcd() {}
 
-  /** Empty, and said loudly, if there is no etcd on PATH. */
-  static Optional<EtcdProcess> start(Path directory, Class<?> test) throws InterruptedException {
+  /** Empty if there is no etcd on PATH. */
+  static Optional<EtcdProcess> start(Path directory) throws InterruptedException {
     if (EtcdProcess.installedVersion().isEmpty()) {
-      System.out.printf(
-          "*** NOT COMPARED: etcd (3.7 or later) is not on PATH: %s ***%n", test.getSimpleName());
       return Optional.empty();
     }
     var etcd = new EtcdProcess(directory, "etcd");

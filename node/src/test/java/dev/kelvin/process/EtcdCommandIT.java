@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that are started like etcd, by a program with this name. */
 @Tag("beside-others")
+@Tag("slow")
 class EtcdCommandIT {
   @TempDir Path dir;
   private TestCa ca;

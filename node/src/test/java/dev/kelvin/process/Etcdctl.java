@@ -2,7 +2,6 @@ package dev.kelvin.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,20 +19,6 @@ import java.util.concurrent.TimeUnit;
  */
 record Etcdctl(String endpoints) {
   record Result(int exit, String out, String err) {}
-
-  /** Skips a test, loudly, where there is no etcdctl. */
-  static void assumeThere(Class<?> test) {
-    boolean there = false;
-    try {
-      there = new ProcessBuilder("etcdctl", "version").start().waitFor() == 0;
-    } catch (IOException e) {
-      System.out.printf(
-          "*** NOT TESTED: etcdctl (3.7 or later) is not on PATH: %s ***%n", test.getSimpleName());
-    } catch (InterruptedException e) {
-      throw new AssertionError(e);
-    }
-    assumeTrue(there, "etcdctl is not on PATH");
-  }
 
   private ProcessBuilder process(List<String> arguments) {
     var command = new ArrayList<>(List.of("etcdctl", "--endpoints", endpoints));
@@ -124,7 +109,7 @@ record Etcdctl(String endpoints) {
 
     /** SIGINT; returns the exit code. */
     int interrupt() throws IOException, InterruptedException {
-      var kill = new ProcessBuilder("kill", "-INT", Long.toString(process.pid())).start();
+      var kill = new ProcessBuilder("sh", "-c", "kill -INT " + process.pid()).start();
       assertEquals(0, kill.waitFor());
       return exit();
     }

@@ -3,7 +3,6 @@ package dev.kelvin.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.kelvin.checker.process.NodeProcess;
 import java.io.IOException;
@@ -30,13 +29,7 @@ class EtcdctlIT {
 
   @BeforeAll
   static void startCluster() throws Exception {
-    boolean there = false;
-    try {
-      there = run("", List.of("etcdctl", "version")).exit == 0;
-    } catch (IOException e) {
-      System.out.println("*** NOT TESTED: etcdctl (3.6 or later) is not on PATH: EtcdctlIT ***");
-    }
-    assumeTrue(there, "etcdctl is not on PATH");
+    Tools.assumeOnPath("etcdctl");
     cluster = LocalCluster.start(dir);
   }
 

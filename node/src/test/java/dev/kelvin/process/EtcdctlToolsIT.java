@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * client ({@code clientv3/concurrency}), not the services.
  */
 @Tag("beside-others")
+@Tag("slow")
 class EtcdctlToolsIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
@@ -39,7 +40,7 @@ class EtcdctlToolsIT {
 
   @BeforeAll
   static void startCluster() throws Exception {
-    Etcdctl.assumeThere(EtcdctlToolsIT.class);
+    Tools.assumeOnPath("etcdctl");
     cluster = LocalCluster.start(dir);
     all =
         new Etcdctl(
@@ -234,7 +235,7 @@ class EtcdctlToolsIT {
 
   @Test
   void aMirrorFollowsFromEtcdToKelvinAndBack() throws Exception {
-    var etcd = Etcd.start(dir, EtcdctlToolsIT.class);
+    var etcd = Etcd.start(dir);
     assumeTrue(etcd.isPresent(), "etcd is not on PATH");
     try (var other = etcd.get()) {
       var there = new Etcdctl(other.clientAddress());
@@ -306,13 +307,10 @@ class EtcdctlToolsIT {
     assertTrue(of(0).ok("check", "datascale", "--auto-compact").contains("PASS: Approximate"));
   }
 
-  /** A minute of load, so only with {@code -Dkelvin.check-perf=true}. */
+  /** A minute of load, so only {@code make soak} runs it. */
+  @Tag("release")
   @Test
   void theSmallLoadOfCheckPerfPasses() throws Exception {
-    if (!Boolean.getBoolean("kelvin.check-perf")) {
-      System.out.println("*** NOT TESTED without -Dkelvin.check-perf=true: etcdctl check perf ***");
-    }
-    assumeTrue(Boolean.getBoolean("kelvin.check-perf"), "takes a minute");
     try (var check = all.start("check", "perf", "--load=s", "--auto-compact")) {
       var said = new StringBuilder();
       assertTrue(check.process.waitFor(120, TimeUnit.SECONDS));

@@ -12,10 +12,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that may open few files. */
+@Tag("slow")
 class FileDescriptorsIT {
   private static final int LIMIT = 512;
   private static final Pattern CACHE_REFUSALS =
@@ -24,6 +27,11 @@ class FileDescriptorsIT {
   private final Place place = Place.onLoopback().startedBy(List.of("prlimit", "--nofile=" + LIMIT));
 
   @TempDir Path dir;
+
+  @BeforeAll
+  static void needsPrlimit() {
+    Tools.assumeOnPath("prlimit");
+  }
 
   @Test
   void idleConnectionsLeaveEnoughForTheLog() throws Exception {

@@ -13,10 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes, and the leader's disk does not answer for a while. */
+@Tag("slow")
 class HangingDiskIT {
   private static final long LEASE = 7;
   private static final int TTL_SECONDS = 4;

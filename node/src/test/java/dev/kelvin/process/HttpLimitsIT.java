@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Clients of HTTP that are many, ask for much, or stop reading, on a real node. */
 @Tag("beside-others")
 @Timeout(120)
+@Tag("slow")
 class HttpLimitsIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Leases of real clients, asked of every node, through the death of leaders. */
 @Tag("beside-others")
+@Tag("slow")
 class LeaseIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 

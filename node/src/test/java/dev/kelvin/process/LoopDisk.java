@@ -21,8 +21,9 @@ final class LoopDisk implements AutoCloseable {
     this.directory = directory;
   }
 
-  /** Skips the test, loudly, where this user may not mount. */
+  /** Skips the test where this user may not mount. */
   static LoopDisk mount(Path directory) throws IOException, InterruptedException {
+    Tools.assumeOnPath("mkfs.ext4", "mount", "fsfreeze");
     Files.createDirectories(directory);
     var image = directory.resolveSibling(directory.getFileName() + ".img");
     try (var file = new RandomAccessFile(image.toFile(), "rw")) {
@@ -32,13 +33,7 @@ final class LoopDisk implements AutoCloseable {
     if (said.isEmpty()) {
       said = Tmpfs.run(List.of("mount", "-o", "loop", image.toString(), directory.toString()));
     }
-    if (!said.isEmpty()) {
-      System.out.println(
-          "*** NOT TESTED: disks that hang: cannot mount a loop device (run as root): "
-              + said
-              + " ***");
-    }
-    assumeTrue(said.isEmpty(), "cannot mount a loop device: " + said);
+    assumeTrue(said.isEmpty(), "cannot mount a loop device (run as root): " + said);
     return new LoopDisk(directory);
   }
 

@@ -13,14 +13,38 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How a node becomes a member, and how it does not. */
 @Tag("beside-others")
+@Tag("slow")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MembershipIT {
+  @TempDir static Path together;
+
+  /** The numbered tests replace two of its members, add one and remove one. */
+  private static LocalCluster cluster;
+
   @TempDir Path dir;
+
+  @BeforeAll
+  static void start() {
+    cluster = LocalCluster.start(together);
+  }
+
+  @AfterAll
+  static void stop() {
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
 
   @Test
   void aNodeWithAnEmptyDiskWaitsAndSaysSo() throws Exception {
@@ -62,18 +86,17 @@ class MembershipIT {
   }
 
   @Test
+  @Order(2)
   void aFourthNodeJoinsAsLearnerAndBecomesAVoter() throws Exception {
-    try (var cluster = LocalCluster.start(dir)) {
-      Kv.put(cluster.nodes.getFirst(), "before", "join");
-      var fourth = cluster.add("n4").start("--join", cluster.nodes.get(1).peerAddress());
-      fourth.awaitReady();
-      assertEquals("join", Kv.read(fourth, "before"));
-      fourth.awaitOutput("caught up");
-      cluster.awaitEqualHashes();
-      for (var node : cluster.nodes) {
-        var log = node.output();
-        assertTrue(log.lines().noneMatch(line -> line.matches(".*WARN.*no stream to n4.*")), log);
-      }
+    Kv.put(cluster.nodes.getFirst(), "before", "join");
+    var fourth = cluster.add("n4").start("--join", cluster.nodes.get(1).peerAddress());
+    fourth.awaitReady();
+    assertEquals("join", Kv.read(fourth, "before"));
+    fourth.awaitOutput("caught up");
+    cluster.awaitEqualHashes();
+    for (var node : cluster.nodes) {
+      var log = node.output();
+      assertTrue(log.lines().noneMatch(line -> line.matches(".*WARN.*no stream to n4.*")), log);
     }
   }
 
@@ -112,44 +135,42 @@ class MembershipIT {
   }
 
   @Test
+  @Order(1)
   void aMemberThatWasAwayWhileAllOthersWereReplacedCatchesUp() throws Exception {
-    try (var cluster = LocalCluster.start(dir)) {
-      var away = cluster.nodes.getLast();
-      away.kill();
-      for (var old : List.of(cluster.nodes.get(0), cluster.nodes.get(1))) {
-        var fresh = cluster.add(old.name + "-successor");
-        fresh.start("--join", old.peerAddress()).awaitReady();
-        long id = old.status().getHeader().getMemberId();
-        fresh.members().memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
-        old.await("removed", Duration.ofSeconds(20), () -> old.inState(State.REMOVED));
-        old.close();
-        cluster.nodes.remove(old);
-      }
-      Kv.put(cluster.nodes.getLast(), "a", "1");
-      // It knows none of those who are members now.
-      away.start().awaitReady();
-      assertEquals("1", Kv.read(away, "a"));
-      cluster.awaitEqualHashes();
+    var away = cluster.nodes.getLast();
+    away.kill();
+    for (var old : List.of(cluster.nodes.get(0), cluster.nodes.get(1))) {
+      var fresh = cluster.add(old.name + "-successor");
+      fresh.start("--join", old.peerAddress()).awaitReady();
+      long id = old.status().getHeader().getMemberId();
+      fresh.members().memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
+      old.await("removed", Duration.ofSeconds(20), () -> old.inState(State.REMOVED));
+      old.close();
+      cluster.nodes.remove(old);
     }
+    Kv.put(cluster.nodes.getLast(), "a", "1");
+    // It knows none of those who are members now.
+    away.start().awaitReady();
+    assertEquals("1", Kv.read(away, "a"));
+    cluster.awaitEqualHashes();
   }
 
   @Test
+  @Order(3)
   void aMemberThatStoppedBeforeItNotedItsRemovalStartsAsRemoved() throws Exception {
-    try (var cluster = LocalCluster.start(dir)) {
-      var leader = cluster.leader();
-      var removed = cluster.nodes.stream().filter(n -> n != leader).findFirst().orElseThrow();
-      long id = removed.status().getHeader().getMemberId();
-      leader.members().memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
-      removed.await(
-          "noted", Duration.ofSeconds(20), () -> removed.output().contains("of no further use"));
-      removed.stop();
-      // As on a disk where only the log and the store know of it yet.
-      var identity = dir.resolve(removed.name).resolve("identity");
-      var noted = Files.readString(identity);
-      assertTrue(noted.contains("removed=true"), noted);
-      Files.writeString(identity, noted.replace("removed=true", "removed=false"));
-      removed.start();
-      removed.await("removed", Duration.ofSeconds(20), () -> removed.inState(State.REMOVED));
-    }
+    var leader = cluster.leader();
+    var removed = cluster.nodes.stream().filter(n -> n != leader).findFirst().orElseThrow();
+    long id = removed.status().getHeader().getMemberId();
+    leader.members().memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
+    removed.await(
+        "noted", Duration.ofSeconds(20), () -> removed.output().contains("of no further use"));
+    removed.stop();
+    // As on a disk where only the log and the store know of it yet.
+    var identity = together.resolve(removed.name).resolve("identity");
+    var noted = Files.readString(identity);
+    assertTrue(noted.contains("removed=true"), noted);
+    Files.writeString(identity, noted.replace("removed=true", "removed=false"));
+    removed.start();
+    removed.await("removed", Duration.ofSeconds(20), () -> removed.inState(State.REMOVED));
   }
 }

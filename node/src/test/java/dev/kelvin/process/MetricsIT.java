@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("beside-others")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 class MetricsIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final int PUTS = 200;

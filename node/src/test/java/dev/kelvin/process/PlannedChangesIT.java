@@ -12,10 +12,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes under load, whose cluster grows, shrinks, and loses its leader as planned. */
+@Tag("slow")
 class PlannedChangesIT {
   /** Planned stops to measure; more of them with {@code -Dkelvin.stops=20}. */
   private static final int STOPS = Integer.getInteger("kelvin.stops", 3);

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("beside-others")
 @Timeout(120)
+@Tag("slow")
 class ProtocolsIT {
   private static final Path CLIENT = Path.of("src", "test", "python", "cache_client.py");
   private static final Path DOCUMENT = Path.of("..", "docs", "protocols.md");
@@ -77,13 +78,10 @@ class ProtocolsIT {
   }
 
   private static Process python(List<String> arguments) throws IOException {
+    Tools.assumeOnPath("python3");
     var command = new ArrayList<>(List.of("python3"));
     command.addAll(arguments);
-    try {
-      return new ProcessBuilder(command).redirectErrorStream(true).start();
-    } catch (IOException e) {
-      throw new AssertionError("python3 is needed on PATH for this test", e);
-    }
+    return new ProcessBuilder(command).redirectErrorStream(true).start();
   }
 
   @Test

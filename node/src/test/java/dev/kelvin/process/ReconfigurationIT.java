@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Changes of membership, and recovery, on real nodes. */
 @Tag("beside-others")
+@Tag("slow")
 class ReconfigurationIT {
   private static final Duration LIMIT = Duration.ofSeconds(20);
 

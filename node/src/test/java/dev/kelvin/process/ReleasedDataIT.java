@@ -9,18 +9,23 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import dev.kelvin.checker.client.TokenHeader;
 import dev.kelvin.checker.process.FreePorts;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.checker.process.Place;
+import dev.kelvin.proto.etcdserverpb.AuthGrpc;
+import dev.kelvin.proto.etcdserverpb.AuthenticateRequest;
 import dev.kelvin.proto.etcdserverpb.HashKVRequest;
 import dev.kelvin.proto.etcdserverpb.HashKVResponse;
 import dev.kelvin.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kelvin.proto.etcdserverpb.MemberListRequest;
 import dev.kelvin.proto.etcdserverpb.MemberListResponse;
+import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.AbstractStub;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -37,26 +42,39 @@ import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * What the first release stored, opened by this build: three members of one cluster (the first was
+ * What each release stored, opened by this build: three members of one cluster (the first was
  * stopped, the others killed), a snapshot, and what that release answered for them.
  */
 @Tag("beside-others")
+@ParameterizedClass
+@CsvSource({"8a728fc, false", "577604eb, true"})
+@Tag("slow")
 class ReleasedDataIT {
-  private static final String DATA = "/released/8a728fc.zip";
-
   /** Next to those of the members, which their data name: whoever listens here may use them. */
   private static final int CLAIM = 15_378;
 
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
+  @Parameter(0)
+  String release;
+
+  @Parameter(1)
+  boolean withUsers;
+
   @TempDir Path dir;
 
   @BeforeEach
   void unpack() throws IOException {
-    try (var data = new ZipInputStream(ReleasedDataIT.class.getResourceAsStream(DATA))) {
+    try (var data =
+        new ZipInputStream(
+            ReleasedDataIT.class.getResourceAsStream("/released/" + release + ".zip"))) {
       for (var entry = data.getNextEntry(); entry != null; entry = data.getNextEntry()) {
         var file = dir.resolve(entry.getName());
         Files.createDirectories(file.getParent());
@@ -81,11 +99,17 @@ class ReleasedDataIT {
         }
         for (var node : nodes) {
           holdsEverything(node.awaitReady());
-          var listed = node.members().memberList(MemberListRequest.getDefaultInstance());
+          var listed =
+              as("root", node.members()).memberList(MemberListRequest.getDefaultInstance());
           assertEquals(members.getMembersList(), listed.getMembersList());
         }
-        Kv.put(nodes.getFirst(), "written", "today");
-        assertEquals("today", Kv.read(nodes.getLast(), "written"));
+        var put =
+            PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("app/written"))
+                .setValue(ByteString.copyFromUtf8("today"));
+        as("app", nodes.getFirst().kv()).put(put.build());
+        var read = as("app", nodes.getLast().kv()).range(Kv.range("app/written"));
+        assertEquals(put.getValue(), read.getKvs(0).getValue());
       } finally {
         for (var node : nodes) {
           // Waits for the end, and so for the ports.
@@ -110,12 +134,9 @@ class ReleasedDataIT {
     assertEquals(expectedKeys("now.json"), keys(node, 0));
     assertEquals(expectedKeys("at.json"), keys(node, earlier));
 
-    assertEquals(
-        "etcdserver: mvcc: required revision has been compacted",
-        assertThrows(StatusRuntimeException.class, () -> keys(node, compacted - 1))
-            .getStatus()
-            .getDescription());
-    var hash = node.maintenance().hashKV(HashKVRequest.getDefaultInstance());
+    assertRefused(
+        "etcdserver: mvcc: required revision has been compacted", () -> keys(node, compacted - 1));
+    var hash = as("root", node.maintenance()).hashKV(HashKVRequest.getDefaultInstance());
     for (var line : json("hash.json").getAsJsonArray()) {
       var then = parse(line.getAsJsonObject().get("HashKV"), HashKVResponse.newBuilder());
       assertEquals(then.getHeader().getRevision(), hash.getHeader().getRevision());
@@ -125,23 +146,45 @@ class ReleasedDataIT {
 
     long lease = Long.parseUnsignedLong(facts.get("lease").getAsString(), 16);
     var leased =
-        node.leases()
+        as("root", node.leases())
             .leaseTimeToLive(
                 LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build());
     assertEquals(1_000_000_000, leased.getGrantedTTL());
     assertEquals(
         List.of("session/1", "session/2"),
         leased.getKeysList().stream().map(ByteString::toStringUtf8).toList());
+
+    if (withUsers) {
+      var app = as("app", node.kv());
+      assertEquals(1, app.range(Kv.range("app/config/1")).getCount());
+      assertRefused("etcdserver: permission denied", () -> app.range(Kv.range("session/1")));
+      assertRefused("etcdserver: user name is empty", () -> node.kv().range(Kv.range("session/1")));
+    }
   }
 
-  private static List<KeyValue> keys(NodeProcess node, long revision) {
+  private static void assertRefused(String text, Executable call) {
+    assertEquals(
+        text, assertThrows(StatusRuntimeException.class, call).getStatus().getDescription());
+  }
+
+  /** Logs in, if the data have users. */
+  private <S extends AbstractStub<S>> S as(String user, S stub) {
+    if (!withUsers) {
+      return stub;
+    }
+    var login = AuthenticateRequest.newBuilder().setName(user).setPassword("second-" + user);
+    var auth = AuthGrpc.newBlockingStub(stub.getChannel()).withDeadlineAfter(10, TimeUnit.SECONDS);
+    return stub.withInterceptors(TokenHeader.with(auth.authenticate(login.build()).getToken()));
+  }
+
+  private List<KeyValue> keys(NodeProcess node, long revision) {
     var request =
         RangeRequest.newBuilder()
             .setKey(ALL)
             .setRangeEnd(ALL)
             .setRevision(revision)
             .setSerializable(true);
-    return roundedLeases(node.kv().range(request.build()));
+    return roundedLeases(as("root", node.kv()).range(request.build()));
   }
 
   private List<KeyValue> expectedKeys(String file) throws IOException {

@@ -106,6 +106,7 @@ class RestIT {
   @Test
   @Order(1)
   void theSessionInTheDocumentRunsAsShown() throws Exception {
+    Tools.assumeOnPath("curl");
     var session = DocumentSession.read(DOCUMENT);
     assertTrue(session.size() > 10, "commands in " + DOCUMENT);
     for (var step : session) {

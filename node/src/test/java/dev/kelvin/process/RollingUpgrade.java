@@ -25,11 +25,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Clusters of the first release and of this build at once. Not one of {@code *IT}: it builds that
+ * Clusters of an earlier release and of this build at once. Not one of {@code *IT}: it builds that
  * release from its commit, which takes a while, so {@code make compatibility} runs it.
  */
 class RollingUpgrade {
-  private static final String FIRST_RELEASE = "8a728fc";
+  private static final String RELEASE = System.getProperty("kelvin.upgrade.from", "577604eb");
   private static final String LEASED = "leased";
   private static final String[] SMALL_LOG = {
     "--log-segment-size", "1MiB", "--log-retention-size", "2MiB"
@@ -43,11 +43,11 @@ class RollingUpgrade {
   static void build() throws Exception {
     var builds = NodeProcess.KELVIN.resolveSibling("released").toString();
     var build =
-        NodeProcess.command(List.of(builds, FIRST_RELEASE))
+        NodeProcess.command(List.of(builds, RELEASE))
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     var checkout = new String(build.getInputStream().readAllBytes()).strip();
-    assertEquals(0, build.waitFor(), "the first release cannot be built; it said why");
+    assertEquals(0, build.waitFor(), RELEASE + " cannot be built; it said why");
     released = Path.of(checkout, "bin", "kelvin");
   }
 

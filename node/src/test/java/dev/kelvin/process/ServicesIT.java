@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
@@ -60,6 +61,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * through each node in turn, and of etcd, if there is one.
  */
 @Tag("beside-others")
+@Tag("slow")
 class ServicesIT {
   @TempDir static Path dir;
 
@@ -72,7 +74,7 @@ class ServicesIT {
     cluster = LocalCluster.start(dir);
     SERVERS.add(
         new Endpoints("Kelvin", cluster.nodes.stream().map(NodeProcess::clientAddress).toList()));
-    etcd = Etcd.start(dir, ServicesIT.class).orElse(null);
+    etcd = Etcd.start(dir).orElse(null);
     if (etcd != null) {
       SERVERS.add(new Endpoints("etcd", List.of(etcd.clientAddress())));
     }
@@ -90,14 +92,20 @@ class ServicesIT {
   }
 
   static List<Named> servers() {
-    return SERVERS.stream().map(Named::new).toList();
+    return List.of(new Named("Kelvin"), new Named("etcd"));
   }
 
   /** For the name of the test. */
-  record Named(Endpoints endpoints) {
+  record Named(String name) {
+    Endpoints endpoints() {
+      var running = SERVERS.stream().filter(server -> server.name.equals(name)).findAny();
+      assumeTrue(running.isPresent(), name + " is not on PATH");
+      return running.get();
+    }
+
     @Override
     public String toString() {
-      return endpoints.name;
+      return name;
     }
   }
 
@@ -139,7 +147,7 @@ class ServicesIT {
   @ParameterizedTest
   @MethodSource("servers")
   void aLockIsPassedOnInTheOrderOfTheCallers(Named server) throws Exception {
-    var endpoints = server.endpoints;
+    var endpoints = server.endpoints();
     long[] leases = {endpoints.grant(60), endpoints.grant(60), endpoints.grant(60)};
     var keys = new ArrayList<String>();
     var locks = new ArrayList<ListenableFuture<LockResponse>>();
@@ -163,7 +171,7 @@ class ServicesIT {
   @ParameterizedTest
   @MethodSource("servers")
   void aCancelledCallLeavesTheQueueForALock(Named server) throws Exception {
-    var endpoints = server.endpoints;
+    var endpoints = server.endpoints();
     long[] leases = {endpoints.grant(60), endpoints.grant(60), endpoints.grant(60)};
     var first = held(lock(endpoints, "leave", leases[0]));
     var second = lock(endpoints, "leave", leases[1]);
@@ -180,7 +188,7 @@ class ServicesIT {
   @ParameterizedTest
   @MethodSource("servers")
   void refusedLocksHaveTheErrorsOfEtcd(Named server) throws Exception {
-    var endpoints = server.endpoints;
+    var endpoints = server.endpoints();
     assertUnknown("etcdserver: requested lease not found", lock(endpoints, "words", 4711));
     assertRefused(
         Status.Code.UNKNOWN, "etcdserver: key is not provided", () -> unlock(endpoints, ""));
@@ -196,7 +204,7 @@ class ServicesIT {
   @ParameterizedTest
   @MethodSource("servers")
   void aLockWithoutLeaseGetsOneOfAMinute(Named server) throws Exception {
-    var endpoints = server.endpoints;
+    var endpoints = server.endpoints();
     var key = held(lock(endpoints, "minute", 0));
     assertTrue(key.matches("minute/[0-9a-f]+"), key);
     long lease = Long.parseUnsignedLong(key.substring(7), 16);
@@ -241,7 +249,7 @@ class ServicesIT {
   @ParameterizedTest
   @MethodSource("servers")
   void anElectionIsWonObservedProclaimedAndResigned(Named server) throws Exception {
-    var endpoints = server.endpoints;
+    var endpoints = server.endpoints();
     var observed = elections(endpoints).observe(of("vote"));
     long[] leases = {endpoints.grant(60), endpoints.grant(60)};
     var won = campaign(endpoints, "vote", leases[0], "a").get(10, TimeUnit.SECONDS);
@@ -277,7 +285,7 @@ class ServicesIT {
   @ParameterizedTest
   @MethodSource("servers")
   void refusedElectionCallsHaveTheErrorsOfEtcd(Named server) {
-    var endpoints = server.endpoints;
+    var endpoints = server.endpoints();
     var missing = "\"leader\" field must be provided";
     assertRefused(
         Status.Code.UNKNOWN,
@@ -297,7 +305,7 @@ class ServicesIT {
   @ParameterizedTest
   @MethodSource("servers")
   void aCancelledCampaignLeavesTheQueue(Named server) throws Exception {
-    var endpoints = server.endpoints;
+    var endpoints = server.endpoints();
     campaign(endpoints, "quit", endpoints.grant(60), "a").get(10, TimeUnit.SECONDS);
     var second = campaign(endpoints, "quit", endpoints.grant(60), "b");
     endpoints.await("the second", () -> endpoints.queue("quit").size() == 2);
@@ -309,7 +317,7 @@ class ServicesIT {
   @MethodSource("servers")
   void aServerWithoutUsersSaysSo(Named server) {
     var auth =
-        AuthGrpc.newBlockingStub(server.endpoints.any()).withDeadlineAfter(10, TimeUnit.SECONDS);
+        AuthGrpc.newBlockingStub(server.endpoints().any()).withDeadlineAfter(10, TimeUnit.SECONDS);
     var status = auth.authStatus(AuthStatusRequest.getDefaultInstance());
     assertTrue(status.getHeader().getRevision() > 0);
     assertFalse(status.getEnabled());
@@ -400,7 +408,7 @@ class ServicesIT {
   @ParameterizedTest
   @MethodSource("servers")
   void aRangeStreamReturnsTheSameAsARange(Named server) {
-    var endpoints = server.endpoints;
+    var endpoints = server.endpoints();
     fill(endpoints);
     assertSame(endpoints, parts().build(), 5);
     assertSame(endpoints, parts().setSerializable(true).setKey(bytes("part/00990")).build(), 1);
@@ -446,7 +454,7 @@ class ServicesIT {
   @ParameterizedTest
   @MethodSource("servers")
   void refusedStreamedRangesHaveTheErrorsOfEtcd(Named server) {
-    var endpoints = server.endpoints;
+    var endpoints = server.endpoints();
     assertStreamRefused(
         endpoints,
         Status.Code.UNIMPLEMENTED,

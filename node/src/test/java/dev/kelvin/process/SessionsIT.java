@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * jetcd uses the services; etcdctl is etcd's Go client ({@code clientv3/concurrency}).
  */
 @Tag("beside-others")
+@Tag("slow")
 class SessionsIT {
   private static final Duration LIMIT = Duration.ofSeconds(40);
 
@@ -120,7 +121,7 @@ class SessionsIT {
 
   @Test
   void sessionsOutliveALeaderAndLocksOfTheDeadArePassedOn() throws Exception {
-    Etcdctl.assumeThere(SessionsIT.class);
+    Tools.assumeOnPath("etcdctl");
     try (var client = Client.builder().endpoints(endpoints().toArray(String[]::new)).build();
         var holder = etcdctl().start("lock", "held", "--ttl=4");
         var candidate = etcdctl().start("elect", "vote", "go")) {
@@ -186,7 +187,7 @@ class SessionsIT {
   /** Go's client gives up a stream that is reset, and takes up one that is unavailable. */
   @Test
   void aWatchGoesOnWhenItsNodeStoppedAndIsBack() throws Exception {
-    Etcdctl.assumeThere(getClass());
+    Tools.assumeOnPath("etcdctl");
     var node = other(cluster.leader());
     var there = new Etcdctl(other(node).clientAddress());
     try (var watch = new Etcdctl(node.clientAddress()).start("watch", "seen")) {

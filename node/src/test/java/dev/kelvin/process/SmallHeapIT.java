@@ -40,10 +40,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node with the smallest heap that the operator gives. */
+@Tag("slow")
 class SmallHeapIT {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
   private static final PutRequest PUT = PutRequest.newBuilder().setKey(KEY).build();

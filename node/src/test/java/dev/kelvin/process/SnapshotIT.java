@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * says how much is written meanwhile, {@code -Dkelvin.snapshot.installs} how many snapshots a
  * running node is made to install.
  */
+@Tag("slow")
 class SnapshotIT {
   private static final int MIB = Integer.getInteger("kelvin.snapshot.mib", 24);
   private static final int INSTALLS = Integer.getInteger("kelvin.snapshot.installs", 3);

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a real process prints when it does not start, and what {@code kelvin inspect} prints. */
 @Tag("beside-others")
+@Tag("slow")
 class StartRefusalIT {
   @TempDir Path dir;
 

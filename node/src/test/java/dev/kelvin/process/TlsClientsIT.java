@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** etcd's clients at a node that takes only those with a valid certificate. */
 @Tag("beside-others")
 @Timeout(180)
+@Tag("slow")
 class TlsClientsIT {
   @TempDir static Path dir;
 
@@ -102,7 +103,7 @@ class TlsClientsIT {
 
   @Test
   void etcdctlPutsGetsWatchesAndLocks() throws Exception {
-    Etcdctl.assumeThere(getClass());
+    Tools.assumeOnPath("etcdctl");
     var etcdctl = new Etcdctl("https://" + node.clientAddress());
     etcdctl.ok(showing(application, "put", "go", "1"));
     assertEquals("go\n1\n", etcdctl.ok(showing(application, "get", "go")));
@@ -115,7 +116,7 @@ class TlsClientsIT {
 
   @Test
   void etcdctlIsRefusedWithoutAValidCertificate() {
-    Etcdctl.assumeThere(getClass());
+    Tools.assumeOnPath("etcdctl");
     var etcdctl = new Etcdctl("https://" + node.clientAddress());
     REFUSED.forEach(
         (what, shown) -> {

@@ -39,12 +39,14 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes whose ports take only clients that have a certificate. */
 @Timeout(180)
+@Tag("slow")
 class TlsIT {
   private static final Duration LIMIT = Duration.ofSeconds(20);
 

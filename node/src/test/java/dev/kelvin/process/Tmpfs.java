@@ -20,9 +20,10 @@ public final class Tmpfs implements AutoCloseable {
     this.directory = directory;
   }
 
-  /** Skips the test, loudly, where this user may not mount. */
+  /** Skips the test where this user may not mount. */
   public static Tmpfs mount(Path directory, int mebibytes)
       throws IOException, InterruptedException {
+    Tools.assumeOnPath("mount");
     Files.createDirectories(directory);
     var said =
         run(
@@ -34,13 +35,7 @@ public final class Tmpfs implements AutoCloseable {
                 "size=" + mebibytes + "m",
                 "kelvin-test",
                 directory.toString()));
-    if (!said.isEmpty()) {
-      System.out.println(
-          "*** NOT TESTED: full disks: cannot mount a tmpfs (run as root, or under unshare -rm): "
-              + said
-              + " ***");
-    }
-    assumeTrue(said.isEmpty(), "cannot mount a tmpfs: " + said);
+    assumeTrue(said.isEmpty(), "cannot mount a tmpfs (run as root, or under unshare -rm): " + said);
     return new Tmpfs(directory);
   }
 

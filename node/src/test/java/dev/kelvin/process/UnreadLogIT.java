@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose output goes into a pipe that is full, because nobody reads it. */
 @Tag("beside-others")
+@Tag("slow")
 class UnreadLogIT {
   private static final Duration LIMIT = Duration.ofSeconds(10);
 

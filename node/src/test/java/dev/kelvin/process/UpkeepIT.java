@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A space quota, from exceeded to well again. */
 @Tag("beside-others")
+@Tag("slow")
 class UpkeepIT {
   private static final String NO_SPACE = "etcdserver: mvcc: database space exceeded";
   private static final long QUOTA = 12 << 20;

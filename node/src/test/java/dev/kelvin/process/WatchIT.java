@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Watches of real clients: on every node, through a leader's death, and read slowly. */
 @Tag("beside-others")
+@Tag("slow")
 class WatchIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 

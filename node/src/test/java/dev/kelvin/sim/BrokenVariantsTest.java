@@ -13,8 +13,8 @@ class BrokenVariantsTest {
     VOTE_FORGOTTEN_OVER_A_RESTART(BrokenVariants::voteForgotten, 60, 150),
     OLDER_TERM_COMMITTED_BY_COUNTING(BrokenVariants::olderTermCommitted, 9, 300),
     ACKNOWLEDGED_BEFORE_SYNC(BrokenVariants::acknowledgedBeforeSync, 1, 20),
-    READ_WITHOUT_CONFIRMED_LEADERSHIP(BrokenVariants::unconfirmedRead, 3, 100),
-    READ_JOINS_A_ROUND_UNDER_WAY(BrokenVariants::joinedRead, 45, 150),
+    READ_WITHOUT_CONFIRMED_LEADERSHIP(BrokenVariants::unconfirmedRead, 2, 100),
+    READ_JOINS_A_ROUND_UNDER_WAY(BrokenVariants::joinedRead, 16, 150),
     SECOND_CHANGE_BEFORE_THE_FIRST_COMMITTED(BrokenVariants::changeBesideChange, 2, 100),
     APPLIED_INDEX_APART_FROM_ITS_DATA(BrokenVariants::appliedIndexApart, 1, 20);
 

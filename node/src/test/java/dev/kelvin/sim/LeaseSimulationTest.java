@@ -8,10 +8,13 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.store.Outcome;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Leases through crashes, pauses, partitions, wrong clocks, snapshots and changes of members. */
+@Tag("beside-others")
+@Tag("slow")
 class LeaseSimulationTest {
   private static final long FAULTY = 40 * Scheduler.SECOND;
 

@@ -2,9 +2,12 @@ package dev.kelvin.sim;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** All disks take longer for a write than an election, as on a machine that is overloaded. */
+@Tag("beside-others")
+@Tag("slow")
 class SlowDisksSimulationTest {
   private static final int CLUSTERS = 30;
   private static final long WRITE = 1200 * Scheduler.MILLISECOND;

@@ -24,10 +24,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots installed in a store of real files that is in full use: a handle used late kills. */
+@Tag("beside-others")
+@Tag("slow")
 class StoreInstallTest {
   private static final int INSTALLS = 100;
   private static final int KEYS = 200;

@@ -183,7 +183,8 @@ public abstract class ServerProcess implements AutoCloseable {
   }
 
   private void signal(String signal) throws IOException, InterruptedException {
-    var kill = new ProcessBuilder("kill", "-" + signal, Long.toString(pid())).start();
+    // Every shell has this command, but not every machine has the program.
+    var kill = new ProcessBuilder("sh", "-c", "kill -" + signal + " " + pid()).start();
     if (kill.waitFor() != 0) {
       throw new IllegalStateException("cannot send " + signal + " to " + name);
     }

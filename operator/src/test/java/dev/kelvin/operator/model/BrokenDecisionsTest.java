@@ -148,6 +148,7 @@ class BrokenDecisionsTest {
                     && snapshot
                 ? Optional.of(new Step.Bootstrap(ordinal, founding, false))
                 : Optional.empty(),
+        256,
         "founds a cluster without the snapshot");
   }
 
@@ -166,6 +167,7 @@ class BrokenDecisionsTest {
                             new Step.ApplyChildren(
                                 s.replicas(), s.volumeBytes(), true, Tls.Mode.OFF))
                 : Optional.empty(),
+        256,
         "shows the snapshot to a cluster that is founded");
   }
 

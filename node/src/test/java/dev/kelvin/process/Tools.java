@@ -1,0 +1,25 @@
+package dev.kelvin.process;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/** Programs that some tests need, and that a machine may lack. */
+public final class Tools {
+  private Tools() {}
+
+  /**
+   * Skips the test if a program is missing. {@code bin/run-tests} lists the test and the reason.
+   */
+  public static void assumeOnPath(String... programs) {
+    for (var program : programs) {
+      assumeTrue(
+          Stream.of(System.getenv("PATH").split(File.pathSeparator))
+              .anyMatch(directory -> Files.isExecutable(Path.of(directory, program))),
+          program + " is not on PATH");
+    }
+  }
+}
