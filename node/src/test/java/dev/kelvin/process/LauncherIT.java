@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kelvin.checker.process.FreePorts;
 import dev.kelvin.checker.process.NodeProcess;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -72,7 +73,8 @@ class LauncherIT {
             "etcd",
             "--data-dir=" + dir,
             "--auto-tls",
-            "--listen-client-urls=https://127.0.0.1:1");
+            "--listen-peer-urls=http://127.0.0.1:" + FreePorts.take(),
+            "--listen-client-urls=https://127.0.0.1:" + FreePorts.take());
     assertTrue(said.output.contains("holds an etcd member"), said.output);
     assertFalse(Files.exists(dir.resolve("fixtures")));
   }
