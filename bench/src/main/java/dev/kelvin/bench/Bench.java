@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 /** The program {@code kelvin-bench}. */
 public final class Bench {
@@ -29,10 +31,14 @@ public final class Bench {
   static final Option WARM_UP =
       Option.value("--warm-up", "SECONDS", "3", "Time before each measure.");
 
+  /** Says that Netty's native transport is absent. */
+  private static final Logger TCP_METRICS = Logger.getLogger("io.grpc.netty.TcpMetrics");
+
   private Bench() {}
 
   /** Runs the command and exits with its status. */
   public static void main(String[] args) {
+    TCP_METRICS.setLevel(Level.WARNING);
     // Other locales have other digits, in keys and in tables.
     Locale.setDefault(Locale.ROOT);
     System.exit(execute(new PrintWriter(System.out, true), args));

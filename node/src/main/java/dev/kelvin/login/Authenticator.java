@@ -21,7 +21,12 @@ public final class Authenticator implements AutoCloseable {
           THREADS,
           LowPriority.of(Thread.ofPlatform().name("login-", 0).daemon().factory()),
           new ThreadPoolExecutor.DiscardPolicy());
-  private final LoginQueue queue = new LoginQueue(threads);
+  private final ScheduledThreadPoolExecutor prompt =
+      new ScheduledThreadPoolExecutor(
+          1,
+          Thread.ofPlatform().name("login-prompt").daemon().factory(),
+          new ThreadPoolExecutor.DiscardPolicy());
+  private final LoginQueue queue = new LoginQueue(threads, prompt);
   private final TokenIssuer issuer = new TokenIssuer();
   private final LoginMeter meter = new LoginMeter();
   private final Passwords passwords;
@@ -161,6 +166,7 @@ public final class Authenticator implements AutoCloseable {
   @Override
   public void close() {
     threads.shutdownNow();
+    prompt.shutdownNow();
     issuer.close();
   }
 }

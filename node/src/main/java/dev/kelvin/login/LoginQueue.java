@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -62,6 +63,10 @@ final class LoginQueue {
   }
 
   private final ScheduledExecutorService threads;
+  private final Executor prompt;
+
+  /** When a task may next go to {@link #prompt}, as {@link System#nanoTime}. */
+  private long nextPromptNanos = System.nanoTime();
 
   /** By user. Has only users with tasks or with recent failures. Guarded by this object. */
   private final Map<String, Lane> lanes = new HashMap<>();
@@ -72,9 +77,12 @@ final class LoginQueue {
   /**
    * @param threads gets nothing to do before the first task, so that a node without users needs no
    *     thread
+   * @param prompt runs a task that waits alone, at most once a second. On a busy machine, threads
+   *     with a low priority take longer for one password than etcdctl waits.
    */
-  LoginQueue(ScheduledExecutorService threads) {
+  LoginQueue(ScheduledExecutorService threads, Executor prompt) {
     this.threads = threads;
+    this.prompt = prompt;
   }
 
   /** Returns false if too many tasks wait already. */
@@ -103,6 +111,11 @@ final class LoginQueue {
   private void activate(String user, Lane lane) {
     lane.active = true;
     lane.idle = false;
+    if (waiting == 1 && lane.failures == 0 && System.nanoTime() - nextPromptNanos >= 0) {
+      nextPromptNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
+      prompt.execute(() -> runNext(user, lane));
+      return;
+    }
     threads.schedule(
         () -> runNext(user, lane),
         DELAY_MILLIS * Math.min(lane.failures, MAX_DELAYS),

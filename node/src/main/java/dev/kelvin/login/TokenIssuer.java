@@ -24,7 +24,7 @@ final class TokenIssuer implements AutoCloseable {
           1,
           Thread.ofPlatform().name("login-tokens").daemon().factory(),
           new ThreadPoolExecutor.DiscardPolicy());
-  private final LoginQueue queue = new LoginQueue(thread);
+  private final LoginQueue queue = new LoginQueue(thread, thread);
 
   // Used only on the thread.
   private long batchEnd = System.nanoTime();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class LoginQueueTest {
   private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1);
-  private final LoginQueue queue = new LoginQueue(thread);
+  private LoginQueue queue = new LoginQueue(thread, thread);
   private final BlockingQueue<String> done = new LinkedBlockingQueue<>();
   private final CountDownLatch gate = new CountDownLatch(1);
 
@@ -71,6 +72,17 @@ class LoginQueueTest {
     assertEquals(0, thread.getPoolSize());
     add("a", "a1", true);
     assertEquals("a1", next());
+  }
+
+  @Test
+  void onlyALoneTaskPassesTheThreadsWithALowPriority() throws Exception {
+    var prompt = new ArrayList<Runnable>();
+    queue = new LoginQueue(thread, prompt::add);
+    holdTheThread();
+    add("a", "a1", true);
+    add("b", "b1", true);
+    prompt.forEach(Runnable::run);
+    assertEquals(List.of("a1"), List.copyOf(done));
   }
 
   @Test

@@ -412,6 +412,8 @@ class AuthIT {
       for (var step : DocumentSession.read(DOCUMENT)) {
         var shell = new ProcessBuilder("sh", "-c", step.command());
         shell.environment().put("ETCDCTL_ENDPOINTS", fresh.clientAddress());
+        shell.environment().put("ETCDCTL_DIAL_TIMEOUT", "20s");
+        shell.environment().put("ETCDCTL_COMMAND_TIMEOUT", "20s");
         var process = shell.redirectError(ProcessBuilder.Redirect.DISCARD).start();
         var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(step.output(), output.stripTrailing(), step.command());

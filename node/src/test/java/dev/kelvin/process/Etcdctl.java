@@ -45,7 +45,10 @@ record Etcdctl(String endpoints) {
 
   /** What it writes when it succeeds. */
   String ok(String... arguments) {
-    var result = run(arguments);
+    // Other tests keep the processors busy.
+    var patient = new ArrayList<>(List.of("--dial-timeout=20s", "--command-timeout=20s"));
+    patient.addAll(List.of(arguments));
+    var result = run(patient.toArray(String[]::new));
     assertEquals(0, result.exit, () -> String.join(" ", arguments) + "\n" + result.err);
     return result.out;
   }

@@ -12,6 +12,8 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 /** The program {@code kelvin-check}. */
 public final class Check {
@@ -54,10 +56,14 @@ public final class Check {
   /** The time limit for an answer of the servers after the program was told to end. */
   private static final Duration LAST_PATIENCE = Duration.ofSeconds(60);
 
+  /** Says that Netty's native transport is absent. */
+  private static final Logger TCP_METRICS = Logger.getLogger("io.grpc.netty.TcpMetrics");
+
   private Check() {}
 
   /** Runs the program and exits with its status. */
   public static void main(String[] args) {
+    TCP_METRICS.setLevel(Level.WARNING);
     // Other locales have other digits, in keys and in the report.
     Locale.setDefault(Locale.ROOT);
     int status =
