@@ -41,7 +41,7 @@ storage:
 #   requests: {cpu: 500m, memory: 1Gi}
 #   limits: {memory: 1Gi}
 # node:
-#   logJson: true
+#   autoCompactionRetention: 1h
 # pod:
 #   terminationGracePeriodSeconds: 60
 # services:
@@ -49,8 +49,8 @@ storage:
 # protocols:
 #   cache: true
 #   json: true
-# tls: {}
-# auth: {}
+# tls: {enabled: true}
+# auth: {enabled: true}
 # To create the cluster from a snapshot in a volume, see docs/kubernetes.md:
 # bootstrap:
 #   fromSnapshot: {claimName: backups, path: monday.db}

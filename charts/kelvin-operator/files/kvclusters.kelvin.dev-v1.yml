@@ -290,6 +290,82 @@ spec:
               metrics:
                 description: How Prometheus collects the metrics of the nodes.
                 properties:
+                  from:
+                    description: Who can read the metrics and nothing else, in the
+                      format of network.from. With this field, the nodes have port
+                      2382 for that, and the ServiceMonitor uses it. Adding or removing
+                      the field causes a rolling update. Nodes of a version without
+                      this port do not start.
+                    items:
+                      properties:
+                        ipBlock:
+                          properties:
+                            cidr:
+                              type: string
+                            except:
+                              items:
+                                type: string
+                              type: array
+                          required:
+                          - cidr
+                          type: object
+                        namespaceSelector:
+                          properties:
+                            matchExpressions:
+                              items:
+                                properties:
+                                  key:
+                                    type: string
+                                  operator:
+                                    type: string
+                                  values:
+                                    items:
+                                      type: string
+                                    type: array
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                            matchLabels:
+                              additionalProperties:
+                                maxLength: 63
+                                pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                                type: string
+                              type: object
+                          type: object
+                        podSelector:
+                          properties:
+                            matchExpressions:
+                              items:
+                                properties:
+                                  key:
+                                    type: string
+                                  operator:
+                                    type: string
+                                  values:
+                                    items:
+                                      type: string
+                                    type: array
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                            matchLabels:
+                              additionalProperties:
+                                maxLength: 63
+                                pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                                type: string
+                              type: object
+                          type: object
+                      type: object
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-validations:
+                    - message: each entry of metrics.from has an ipBlock, or a podSelector
+                        or namespaceSelector or both
+                      rule: self.all(p, has(p.ipBlock) != (has(p.podSelector) || has(p.namespaceSelector)))
                   interval:
                     default: 30s
                     description: How often to scrape, for example 30s (the default).
@@ -406,6 +482,13 @@ spec:
                       0, the default, keeps everything.'
                     maxLength: 16
                     pattern: ^([0-9]+|([0-9]+(\.[0-9]+)?(ms|s|m|h))+)$
+                    type: string
+                  corruptCheckTime:
+                    description: Time between two checks of a node's data for damage,
+                      for example 6h (the default). 0 turns them off. Nodes of a version
+                      without these checks do not start with this field.
+                    maxLength: 16
+                    pattern: ^(0|[1-9][0-9]*(s|m|h))$
                     type: string
                   diskReserve:
                     description: Free disk space for deletes and compaction, for example
@@ -1768,10 +1851,21 @@ spec:
               tls:
                 description: 'TLS on all ports. An empty object is enough: the operator
                   makes the certificates, renews them, and leaves one for applications
-                  in the Secret NAME-client-tls. Clients then need a certificate.
-                  Switching TLS on or off causes rolling updates. Nodes of a version
-                  without TLS do not start.'
+                  in the Secret NAME-client-tls. Clients then need a certificate,
+                  unless clientCertificates says otherwise. Switching TLS on or off
+                  causes rolling updates. Nodes of a version without TLS do not start.'
                 properties:
+                  clientCertificates:
+                    description: 'What the certificates of clients mean. User, the
+                      default: each client needs one, and its common name is a user.
+                      Required: each client needs one, and with auth a password, too.
+                      None: clients need only a password. Nodes always check each
+                      other''s certificates. A change causes a rolling update.'
+                    enum:
+                    - None
+                    - Required
+                    - User
+                    type: string
                   extraNames:
                     description: Host names and IP addresses at which clients reach
                       the nodes, in addition to those of the services and pods. For
@@ -1849,6 +1943,10 @@ spec:
                 mountPath'
               rule: '!has(self.tls) || !has(self.pod) || !has(self.pod.volumeMounts)
                 || self.pod.volumeMounts.all(m, m.mountPath != ''/etc/kelvin-tls'')'
+            - message: 'tls.clientCertificates: None needs auth, or everybody could
+                read and write'
+              rule: has(self.auth) || !has(self.tls) || !has(self.tls.clientCertificates)
+                || self.tls.clientCertificates != 'None'
           status:
             default:
               conditions: []
@@ -1882,7 +1980,8 @@ spec:
                 description: 'Ready: the cluster serves and matches its spec. Available:
                   clients can read and write. Progressing: an operation is in progress.
                   Degraded: something is wrong; the message says what, and what to
-                  do. Stalled: the operator cannot continue until somebody does something.'
+                  do. Stalled: the operator cannot continue until somebody does something.
+                  AtRisk: the cluster works, but somebody should act soon.'
                 items:
                   properties:
                     lastTransitionTime:

@@ -14,10 +14,16 @@ metadata:
   {{- end }}
 spec:
   replicas: {{ .Values.replicas }}
-  # One at a time: without a Lease nobody is elected, and the first release had another one.
   strategy:
-    {{- if .Values.leaderElection }}
-    # As Recreate, which server-side apply cannot change a Deployment to.
+    {{- $present := lookup "apps/v1" "Deployment" .Release.Namespace (include "kelvin-operator.name" .) }}
+    {{- $elects := toJson $present.spec | contains `{"name":"KELVIN_LEADER_ELECTION","value":"true"},{"name":"KELVIN_LEASE_NAME"` }}
+    {{- if and .Values.leaderElection (or (not $present) $elects) }}
+    # The old pod works until the new one is ready. The Lease lets only one of them act.
+    rollingUpdate:
+      maxSurge: 1
+      maxUnavailable: 0
+    {{- else if .Values.leaderElection }}
+    # The old pod does not hold this Lease. As Recreate, which server-side apply cannot change a Deployment to.
     rollingUpdate:
       maxSurge: 0
       maxUnavailable: 100%

@@ -210,6 +210,8 @@ public record ApiError(int code, String text) {
           "kelvin: this node waits to be bootstrapped or joined and serves no requests yet");
   public static final ApiError STARTING =
       new ApiError(UNAVAILABLE, "kelvin: this node opens its data and serves no requests yet");
+  public static final ApiError DAMAGED =
+      new ApiError(UNAVAILABLE, "kelvin: the data of this node is damaged; ask another node");
   public static final ApiError DISK_FULL =
       new ApiError(UNAVAILABLE, "kelvin: the disk of this node is full; ask another node");
   public static final ApiError DISK_HANGS =
@@ -236,7 +238,15 @@ public record ApiError(int code, String text) {
 
   private static final Set<String> NOT_CARRIED_OUT =
       Stream.of(
-              NO_LEADER, TOO_MANY_REQUESTS, STOPPED, LEARNER, WAITING, STARTING, DISK_FULL, REMOVED)
+              NO_LEADER,
+              TOO_MANY_REQUESTS,
+              STOPPED,
+              LEARNER,
+              WAITING,
+              STARTING,
+              DAMAGED,
+              DISK_FULL,
+              REMOVED)
           .map(ApiError::text)
           .collect(Collectors.toUnmodifiableSet());
 

@@ -63,9 +63,7 @@ class AuthIT {
       etcdctl.run("--user reader:second get /shop/price");
       refused(etcdctl, first + "get /shop/price", "etcdserver: authentication failed");
 
-      var root =
-          SCENARIO.kubectl(
-              "get secret demo-root --output go-template='{{.data.password | base64decode}}'");
+      var root = CLUSTER.rootPassword();
       etcdctl.run("--user root:%s put /bank/price 8".formatted(root));
       CLUSTER.patch("{\"auth\": null}");
       CLUSTER.awaitSettled(1);

@@ -73,6 +73,28 @@ class ChartsIT {
   }
 
   @Test
+  void anUpgradeToAnOperatorThatCannotStartFailsAndTheOldOneStays() {
+    Kubernetes.get().withOperator();
+    var running = "kubectl -n kelvin-system get pod --field-selector status.phase=Running -o name";
+    var before = shell.run(running);
+    var said =
+        shell.attempt(
+            "helm upgrade kelvin-operator charts/kelvin-operator -n kelvin-system --atomic --timeout 10s --set image.tag=absent,image.pullPolicy=Never");
+    assertTrue(said.exit() != 0 && said.output().contains("UPGRADE FAILED"), said.output());
+    assertEquals(before, shell.run(running));
+  }
+
+  @Test
+  void tlsAndUsersAreSwitchedAsInOtherCharts() {
+    var template =
+        "helm template x charts/kelvin-cluster --kube-version 1.34.0 --set tls.enabled=%1$s,auth.enabled=%1$s";
+    var on = shell.run(template.formatted(true));
+    assertTrue(on.contains("tls: {}") && on.contains("auth: {}"), on);
+    var off = shell.run(template.formatted(false));
+    assertFalse(off.contains("tls:") || off.contains("auth:"), off);
+  }
+
+  @Test
   void packagedChartsInstallAndTestThemselves() {
     Kubernetes.get().withoutOperator();
     shell.run("helm package --destination %s charts/*".formatted(directory));

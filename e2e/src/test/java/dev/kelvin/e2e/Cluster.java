@@ -91,6 +91,21 @@ final class Cluster {
     return Await.until(name + ": " + what, PATIENCE, this::status, enough);
   }
 
+  /** Waits until a condition has a reason, and a text in its message. */
+  Status awaitSaid(String type, String reason, String text) {
+    return await(
+        "%s says %s: %s".formatted(type, reason, text),
+        status ->
+            status.condition(type).reason.equals(reason)
+                && status.condition(type).message.contains(text));
+  }
+
+  String rootPassword() {
+    return scenario.kubectl(
+        "get secret %s-root --output go-template='{{.data.password | base64decode}}'"
+            .formatted(name));
+  }
+
   /** One of a status' conditions. */
   record Condition(String status, String reason, String message) {}
 

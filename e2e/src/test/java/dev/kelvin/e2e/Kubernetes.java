@@ -113,9 +113,17 @@ final class Kubernetes {
     awaitOperator();
   }
 
-  /** Helm 3 does not wait for pods that an update may leave unavailable, which are all of them. */
+  /**
+   * Waits until only pods of the present template run. Helm does not wait for the end of the
+   * others.
+   */
   void awaitOperator() {
     shell.run("kubectl rollout status deployment --timeout=5m --namespace " + OPERATOR_NAMESPACE);
+    Await.until(
+        "the earlier operator has ended",
+        Duration.ofMinutes(2),
+        () -> client.pods().inNamespace(OPERATOR_NAMESPACE).list().getItems(),
+        pods -> pods.stream().noneMatch(pod -> pod.isMarkedForDeletion()));
   }
 
   /** As before the chart's first installation, but for the resource type, which it keeps. */

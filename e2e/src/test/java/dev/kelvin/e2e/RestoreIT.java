@@ -124,6 +124,33 @@ class RestoreIT {
     System.out.println("founded from a snapshot: " + checker.finish());
   }
 
+  @Test
+  void aRestoreOverOldVolumesIsReportedAndOneWithoutThemTakesTheNewPassword() {
+    var cluster = new Cluster(SCENARIO, "again");
+    var spec = "{replicas: 1, auth: {}, pod: {terminationGracePeriodSeconds: 10}%s}";
+    cluster.apply(spec.formatted(""));
+    cluster.awaitSettled(1);
+    var root = " --dial-timeout 20s --user root:" + cluster.rootPassword();
+    cluster.etcdctl("put k monday" + root);
+    cluster.etcdctl("snapshot save " + dir.resolve("users.db") + root);
+    SCENARIO.kubectl("cp %s keeper:/backups/users.db".formatted(dir.resolve("users.db")));
+    cluster.etcdctl("put k ruined" + root);
+    cluster.delete();
+    var restore =
+        spec.formatted(", bootstrap: {fromSnapshot: {claimName: backups, path: users.db}}");
+    cluster.apply(restore);
+    cluster.awaitSaid("AtRisk", "SnapshotNotUsed", "data-again-0");
+
+    cluster.delete();
+    SCENARIO.kubectl("delete pvc/data-again-0 secret/again-root secret/again-kelvin-operator");
+    cluster.apply(restore);
+    cluster.awaitSettled(1);
+    assertEquals(
+        "k\nmonday\n",
+        cluster.etcdctl("get k --dial-timeout 20s --user root:" + cluster.rootPassword()));
+    cluster.delete();
+  }
+
   private static Cluster.Status awaitRefusal(String why) {
     return NEW.await(
         "what is wrong with the file is said: " + why,

@@ -44,6 +44,10 @@ class VolumeGrowthIT {
     return cluster;
   }
 
+  private static void awaitDriver(Cluster cluster) {
+    cluster.awaitSaid("Ready", "VolumeNotGrown", "have not grown");
+  }
+
   private static void enlarge(String name) {
     SCENARIO.kubectl(
         "patch kv/%s --type merge --patch '{\"spec\": {\"storage\": {\"size\": \"2Gi\"}}}'"
@@ -82,6 +86,12 @@ class VolumeGrowthIT {
         PATIENCE,
         () -> sizes("grows"),
         s -> s.values().stream().noneMatch(small::containsValue));
+    awaitDriver(cluster);
+    for (var claim : small.keySet()) {
+      SCENARIO.kubectl(
+          "patch pvc %s --subresource status -p '{\"status\": {\"capacity\": {\"storage\": \"2Gi\"}}}'"
+              .formatted(claim));
+    }
     cluster.awaitSettled(3);
     assertTrue(sizes("grows").containsValue(template("grows")), template("grows"));
     assertEquals(pods, cluster.pods());
@@ -99,7 +109,7 @@ class VolumeGrowthIT {
     Await.until("it is asked for", PATIENCE, () -> SCENARIO.kubectl(claim), s -> s.length() > 10);
     cluster.patch("{\"storage\": {\"size\": \"2Gi\"}}");
     Await.until("less is asked for", PATIENCE, () -> SCENARIO.kubectl(claim), "2147483648"::equals);
-    cluster.awaitSettled(1);
+    awaitDriver(cluster);
     var smaller =
         SCENARIO.attempt(
             "patch kv/typed --type merge -p '{\"spec\": {\"storage\": {\"size\": \"1Mi\"}}}'");
@@ -135,8 +145,21 @@ class VolumeGrowthIT {
         PATIENCE,
         () -> sizes("stays").get("data-stays-0"),
         size -> !small.containsValue(size));
-    cluster.awaitSettled(1);
-
+    awaitDriver(cluster);
     System.out.println("volumes that could not grow at first: " + checker.finish());
+  }
+
+  @Test
+  void aClaimThatIsLeftOfAWrongClassIsNamed() {
+    var cluster = new Cluster(SCENARIO, "slip");
+    cluster.apply("{replicas: 1, storage: {storageClassName: fast}}");
+    cluster.awaitSaid("Degraded", "PodsNotRunning", "fast");
+    cluster.delete();
+    cluster.apply("{replicas: 1, storage: {storageClassName: %s}}".formatted(GROWS));
+    cluster.awaitSaid(
+        "Degraded", "PodsNotRunning", "data-slip-0 has no volume of its storage class \"fast\"");
+    cluster.loseVolumes("slip-0");
+    cluster.awaitSettled(1);
+    cluster.delete();
   }
 }

@@ -6,6 +6,7 @@ import dev.kelvin.membership.MemberChanges;
 import dev.kelvin.membership.MemberSearch;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerChannels;
+import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.proto.care.CareGrpc;
 import dev.kelvin.proto.care.JoinRequest;
 import dev.kelvin.proto.care.MembersResponse;
@@ -16,6 +17,9 @@ import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.care.StatusResponse;
 import dev.kelvin.proto.care.TransferRequest;
 import dev.kelvin.proto.care.UpdateRequest;
+import dev.kelvin.proto.peer.HashRequest;
+import dev.kelvin.proto.peer.HashResponse;
+import dev.kelvin.proto.peer.PeerGrpc;
 import dev.kelvin.store.ClusterState;
 import dev.kelvin.store.Member;
 import dev.kelvin.store.MemberChange;
@@ -28,6 +32,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Calls the admin service of other nodes. Calls are rare, so each one opens its own connection. A
@@ -40,6 +45,7 @@ public final class AdminClient implements LeaderClient {
    */
   private static final long CHANGE_SECONDS = 12;
 
+  private static final long HASH_MINUTES = 30;
   private static final long STATUS_MILLIS = 1_000;
 
   /** The first TLS handshakes of nodes that start together take long. */
@@ -47,8 +53,14 @@ public final class AdminClient implements LeaderClient {
 
   private final PeerChannels channels;
   private final EventLoopGroup loops;
+  private final Supplier<PeerCredentials> credentials;
 
-  public AdminClient(PeerChannels channels, EventLoopGroup loops) {
+  /**
+   * @param credentials returns what shows that this node is a member
+   */
+  public AdminClient(
+      PeerChannels channels, EventLoopGroup loops, Supplier<PeerCredentials> credentials) {
+    this.credentials = credentials;
     this.channels = channels;
     this.loops = loops;
   }
@@ -62,7 +74,7 @@ public final class AdminClient implements LeaderClient {
       return;
     }
     var channel = connect(address.get());
-    var stub = CareGrpc.newStub(channel).withDeadlineAfter(CHANGE_SECONDS, TimeUnit.SECONDS);
+    var stub = changing(channel);
     var routing = routing(cluster);
     var observer =
         new Once<MembersResponse>(
@@ -100,8 +112,7 @@ public final class AdminClient implements LeaderClient {
       return;
     }
     var channel = connect(address.get());
-    CareGrpc.newStub(channel)
-        .withDeadlineAfter(CHANGE_SECONDS, TimeUnit.SECONDS)
+    changing(channel)
         .transfer(
             TransferRequest.newBuilder().setTo(to).setRouting(routing(cluster)).build(),
             confirmation(channel, answer));
@@ -160,9 +171,29 @@ public final class AdminClient implements LeaderClient {
    */
   public void join(PeerAddress address, JoinRequest request, Consumer<Optional<ApiError>> answer) {
     var channel = connect(address);
-    CareGrpc.newStub(channel)
-        .withDeadlineAfter(CHANGE_SECONDS, TimeUnit.SECONDS)
-        .join(request, confirmation(channel, answer));
+    changing(channel).join(request, confirmation(channel, answer));
+  }
+
+  /** Asks a member for the hash of its keys. The answer is empty if it gives none. */
+  public void hash(PeerAddress address, long revision, Consumer<Optional<HashResponse>> answer) {
+    var channel = connect(address);
+    credentials
+        .get()
+        .attachTo(PeerGrpc.newStub(channel))
+        .withDeadlineAfter(HASH_MINUTES, TimeUnit.MINUTES)
+        .hash(
+            HashRequest.newBuilder().setRevision(revision).build(),
+            new Once<>(
+                channel,
+                hash -> answer.accept(Optional.of(hash)),
+                _ -> answer.accept(Optional.empty())));
+  }
+
+  private CareGrpc.CareStub changing(ManagedChannel channel) {
+    return credentials
+        .get()
+        .attachTo(CareGrpc.newStub(channel))
+        .withDeadlineAfter(CHANGE_SECONDS, TimeUnit.SECONDS);
   }
 
   private static Routing routing(ClusterState cluster) {

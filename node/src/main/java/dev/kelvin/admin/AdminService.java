@@ -7,6 +7,7 @@ import dev.kelvin.membership.MemberChanges;
 import dev.kelvin.membership.PeerUrls;
 import dev.kelvin.membership.Reconfiguration;
 import dev.kelvin.peer.PeerAddress;
+import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.proto.care.AddRequest;
 import dev.kelvin.proto.care.BootstrapRequest;
 import dev.kelvin.proto.care.CareGrpc;
@@ -18,6 +19,7 @@ import dev.kelvin.proto.care.MembersResponse;
 import dev.kelvin.proto.care.PromoteRequest;
 import dev.kelvin.proto.care.RecoverRequest;
 import dev.kelvin.proto.care.RemoveRequest;
+import dev.kelvin.proto.care.ResetRootRequest;
 import dev.kelvin.proto.care.Routing;
 import dev.kelvin.proto.care.SetAsideRequest;
 import dev.kelvin.proto.care.Snapshot;
@@ -56,12 +58,15 @@ public final class AdminService extends CareGrpc.CareImplBase {
      * @param from the snapshot file to found the cluster from, in the background; empty for a
      *     cluster without data
      */
-    void bootstrap(long clusterId, long incarnation, Optional<Restoration> from);
+    void bootstrap(
+        long clusterId, long incarnation, Optional<Restoration> from, String rootPassword);
 
     /**
      * @param incarnation the incarnation that the call is meant for; 0 for any
      */
-    void join(List<PeerAddress> members, long incarnation);
+    void join(List<PeerAddress> members, long incarnation, PeerCredentials credentials);
+
+    void resetRoot(String password);
 
     void leave();
 
@@ -133,7 +138,8 @@ public final class AdminService extends CareGrpc.CareImplBase {
                 request.getIncarnation(),
                 request.hasSnapshot()
                     ? Optional.of(restoration(request.getSnapshot()))
-                    : Optional.empty()));
+                    : Optional.empty(),
+                request.getRootPassword()));
   }
 
   private static Restoration restoration(Snapshot said) {
@@ -147,12 +153,19 @@ public final class AdminService extends CareGrpc.CareImplBase {
 
   @Override
   public void join(JoinRequest request, StreamObserver<StatusResponse> answer) {
+    var credentials = PeerCredentials.OF_CALL.get();
     live(
         answer,
         () ->
             life.join(
                 request.getMembersList().stream().map(AdminService::address).toList(),
-                request.getIncarnation()));
+                request.getIncarnation(),
+                credentials));
+  }
+
+  @Override
+  public void resetRoot(ResetRootRequest request, StreamObserver<StatusResponse> answer) {
+    live(answer, () -> life.resetRoot(request.getPassword()));
   }
 
   private static PeerAddress address(String said) {

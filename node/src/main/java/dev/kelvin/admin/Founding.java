@@ -92,7 +92,7 @@ public final class Founding {
     boolean allAsk = true;
     for (var state : states) {
       switch (state) {
-        case STARTING, LEARNER, VOTER -> {
+        case STARTING, LEARNER, VOTER, DAMAGED -> {
           return Step.JOIN;
         }
         case JOINING -> {}
@@ -139,8 +139,8 @@ public final class Founding {
   private void carryOut(Step step) {
     try {
       switch (step) {
-        case FOUND -> node.found(Ids.random());
-        case JOIN -> node.ask(others);
+        case FOUND -> node.found(Ids.random(), node.rootHash());
+        case JOIN -> node.ask(others, node.credentials());
         case WAIT -> {}
       }
     } catch (DiskFullException e) {

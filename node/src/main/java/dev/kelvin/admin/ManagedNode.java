@@ -5,6 +5,7 @@ import dev.kelvin.group.RaftGroup;
 import dev.kelvin.membership.MemberChanges;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.peer.PeerAddress;
+import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.store.ClusterState;
 import dev.kelvin.store.Member;
 import java.util.List;
@@ -45,21 +46,34 @@ public interface ManagedNode {
   /** Describes this node as the first member of a new cluster. */
   Member founder();
 
-  /** Founds a cluster without data. */
-  void found(long clusterId);
+  /** What the node has found wrong with its data; empty if nothing. */
+  String damage();
+
+  /** The hash of the password that the node's options have for root. */
+  Optional<String> rootHash();
+
+  /** What the node's options let it show to other nodes. */
+  PeerCredentials credentials();
+
+  /**
+   * Founds a cluster without data.
+   *
+   * @param rootHash if present, the cluster begins locked, with this password for root
+   */
+  void found(long clusterId, Optional<String> rootHash);
 
   /** Makes this node the first member of a cluster whose data is already on the disk. */
   void founded(long clusterId, Member self);
 
   /** Starts to ask members to admit this node. If it asks already, it asks these from now on. */
-  void ask(List<PeerAddress> members);
+  void ask(List<PeerAddress> members, PeerCredentials credentials);
 
   /** Stops the member on this node, because the cluster has removed it. */
   void removed();
 
   /**
    * Sets the data of the removed member aside, so that the node can get a new identity. Only after
-   * {@link #removed}.
+   * {@link #removed}, or if the data is damaged.
    */
   void setAside();
 

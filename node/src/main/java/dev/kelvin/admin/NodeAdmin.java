@@ -1,12 +1,17 @@
 package dev.kelvin.admin;
 
 import dev.kelvin.admin.AdminService.Refused;
+import dev.kelvin.auth.AuthState;
+import dev.kelvin.auth.PasswordHasher;
+import dev.kelvin.auth.Principal;
+import dev.kelvin.auth.RootPassword;
 import dev.kelvin.datadir.DiskFullException;
 import dev.kelvin.datadir.Identity;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.membership.MemberChanges;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.peer.PeerAddress;
+import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.proto.care.RecoverRequest;
 import dev.kelvin.store.Member;
 import dev.kelvin.store.MemberChange;
@@ -19,29 +24,35 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jboss.logging.Logger;
 
 /** Checks the admin calls that change this node itself, and carries them out. */
 public final class NodeAdmin implements AdminService.Life {
+  private static final Logger LOG = Logger.getLogger("kelvin.member");
   private static final long ANSWER_SECONDS = 20;
   private static final ApiError LAST_VOTER =
       ApiError.failedPrecondition("the last voter cannot leave; let another node join first");
 
   private final ManagedNode node;
   private final AdminClient others;
+  private final PasswordHasher passwords;
 
-  public NodeAdmin(ManagedNode node, AdminClient others) {
+  public NodeAdmin(ManagedNode node, AdminClient others, PasswordHasher passwords) {
+    this.passwords = passwords;
     this.node = node;
     this.others = others;
   }
 
   @Override
-  public void bootstrap(long clusterId, long incarnation, Optional<Restoration> from) {
+  public void bootstrap(
+      long clusterId, long incarnation, Optional<Restoration> from, String rootPassword) {
     if (clusterId == 0 || incarnation == 0) {
       throw refused(
           ApiError.invalidArgument("bootstrap needs a cluster ID and an incarnation, not 0"));
     }
     var identity = node.identity();
     checkMeant("bootstrap", incarnation, identity);
+    var rootHash = rootPassword.isEmpty() ? node.rootHash() : Optional.of(hash(rootPassword));
     if (identity.isMember()) {
       if (identity.clusterId() != clusterId) {
         throw refused(
@@ -51,11 +62,40 @@ public final class NodeAdmin implements AdminService.Life {
     } else if (node.joining()) {
       throw refused(ApiError.failedPrecondition("this node was told to join a cluster"));
     } else if (from.isPresent()) {
-      node.restorer().begin(clusterId, from.get());
+      node.restorer().begin(clusterId, from.get(), rootHash);
     } else {
       refuseWhileRestoring();
-      orDie(() -> node.found(clusterId));
+      orDie(() -> node.found(clusterId, rootHash));
     }
+  }
+
+  private String hash(String password) {
+    try {
+      return passwords.hashNow(password);
+    } catch (IllegalArgumentException e) {
+      throw refused(ApiError.invalidArgument("root's password " + e.getMessage()));
+    }
+  }
+
+  @Override
+  public void resetRoot(String password) {
+    var group =
+        node.group()
+            .orElseThrow(() -> refused(ApiError.failedPrecondition("no member runs on this node")));
+    var users = group.store().auth();
+    if (!users.enabled()) {
+      throw refused(ApiError.AUTH_NOT_ENABLED);
+    }
+    if (users.user(AuthState.ROOT).getNoPassword()) {
+      throw refused(ApiError.NO_PASSWORD_USER);
+    }
+    var root = new Principal(AuthState.ROOT, users.revision());
+    var refusal =
+        await(AuthProposals.propose(group.replica(), root, RootPassword.change(hash(password))));
+    if (refusal.isPresent()) {
+      throw refused(refusal.get());
+    }
+    LOG.warn("the owner of this node's data directory has given root another password");
   }
 
   private void refuseWhileRestoring() {
@@ -74,7 +114,7 @@ public final class NodeAdmin implements AdminService.Life {
   }
 
   @Override
-  public void join(List<PeerAddress> members, long incarnation) {
+  public void join(List<PeerAddress> members, long incarnation, PeerCredentials credentials) {
     var identity = node.identity();
     if (incarnation != 0) {
       checkMeant("join", incarnation, identity);
@@ -90,7 +130,7 @@ public final class NodeAdmin implements AdminService.Life {
     }
     if (!identity.isMember()) {
       refuseWhileRestoring();
-      node.ask(members);
+      node.ask(members, credentials);
     }
   }
 
@@ -149,7 +189,7 @@ public final class NodeAdmin implements AdminService.Life {
           ApiError.failedPrecondition(
               "this is member %016x, not %016x".formatted(identity.memberId(), member)));
     }
-    if (node.state() != NodeState.REMOVED) {
+    if (node.state() != NodeState.REMOVED && node.state() != NodeState.DAMAGED) {
       throw refused(
           ApiError.failedPrecondition(
               "member %016x was not removed from its cluster".formatted(member)));

@@ -50,23 +50,23 @@ public final class SnapshotRestorer {
    * @throws StartException if the file is not usable or does not fit on the disk. The directory is
    *     empty again.
    */
-  public void restore(long clusterId, Restoration from) {
+  public void restore(long clusterId, Restoration from, Optional<String> rootHash) {
     // The admin service can already be called.
     running = true;
     try {
-      node.founded(clusterId, take(clusterId, from));
+      node.founded(clusterId, take(clusterId, from, rootHash));
     } finally {
       running = false;
     }
   }
 
-  private Member take(long clusterId, Restoration from) {
+  private Member take(long clusterId, Restoration from, Optional<String> rootHash) {
     var self = node.founder();
     LOG.infof("founding cluster %016x as member %016x from %s", clusterId, self.id(), from.file());
     directory.clear(self.incarnation());
     SnapshotFile.Summary summary;
     try {
-      summary = Storage.restore(directory, settings, clusterId, self, from);
+      summary = Storage.restore(directory, settings, clusterId, self, from, rootHash);
     } catch (BadSnapshotFileException | NoSpaceException | UncheckedIOException e) {
       directory.clear(self.incarnation());
       var remedy =
@@ -109,19 +109,19 @@ public final class SnapshotRestorer {
    * Starts a restoration in the background. Does nothing if one is in progress, or if the same one
    * failed a moment ago. Not thread-safe.
    */
-  void begin(long clusterId, Restoration from) {
+  void begin(long clusterId, Restoration from, Optional<String> rootHash) {
     boolean again = from.equals(failed) && System.nanoTime() - failedAt < PAUSE;
     // A restoration may have ended since the caller looked at the identity.
     if (running || again || node.identity().isMember()) {
       return;
     }
     running = true;
-    Thread.ofPlatform().name("kelvin-restore").daemon().start(() -> run(clusterId, from));
+    Thread.ofPlatform().name("kelvin-restore").daemon().start(() -> run(clusterId, from, rootHash));
   }
 
-  private void run(long clusterId, Restoration from) {
+  private void run(long clusterId, Restoration from, Optional<String> rootHash) {
     try {
-      var self = taken(clusterId, from);
+      var self = taken(clusterId, from, rootHash);
       if (self.isPresent()) {
         node.founded(clusterId, self.get());
       }
@@ -133,9 +133,9 @@ public final class SnapshotRestorer {
     }
   }
 
-  private Optional<Member> taken(long clusterId, Restoration from) {
+  private Optional<Member> taken(long clusterId, Restoration from, Optional<String> rootHash) {
     try {
-      return Optional.of(take(clusterId, from));
+      return Optional.of(take(clusterId, from, rootHash));
     } catch (StartException e) {
       LOG.error(e.getMessage());
       refusal = e.getMessage();

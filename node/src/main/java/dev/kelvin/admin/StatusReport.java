@@ -37,6 +37,8 @@ public final class StatusReport {
             .setFormat(MemberRegistration.FORMAT)
             .setCertificates(config.peerTls().digest())
             .setMaxRecoveryBump(RevisionBump.MAX)
+            .setDamage(node.damage())
+            .setDiskReserveBytes(config.storage().diskReserveBytes())
             .setJoinRefusal(node.joinRefusal())
             .setRestoreRefusal(
                 identity.isMember() || node.restorer().running() ? "" : node.restorer().refusal());
@@ -78,6 +80,7 @@ public final class StatusReport {
       case STARTING -> State.STARTING;
       case LEARNER -> State.LEARNER;
       case VOTER -> State.VOTER;
+      case DAMAGED -> State.DAMAGED;
       case REMOVED -> State.REMOVED;
       case STOPPING -> State.STOPPING;
     };

@@ -413,6 +413,9 @@ public final class RequestHandler {
       case STARTING -> {
         return ApiError.STARTING;
       }
+      case DAMAGED -> {
+        return ApiError.DAMAGED;
+      }
       case REMOVED -> {
         return ApiError.REMOVED;
       }

@@ -1,13 +1,17 @@
 package dev.kelvin.app;
 
 import dev.kelvin.cli.TlsOptions;
+import dev.kelvin.cli.UserOptions;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
 import dev.kelvin.datadir.Ids;
+import dev.kelvin.datadir.OwnerToken;
+import dev.kelvin.error.FileErrors;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerChannels;
+import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.proto.care.BootstrapRequest;
 import dev.kelvin.proto.care.CareGrpc;
 import dev.kelvin.proto.care.CareGrpc.CareBlockingStub;
@@ -19,6 +23,7 @@ import dev.kelvin.proto.care.MembersResponse;
 import dev.kelvin.proto.care.PromoteRequest;
 import dev.kelvin.proto.care.RecoverRequest;
 import dev.kelvin.proto.care.RemoveRequest;
+import dev.kelvin.proto.care.ResetRootRequest;
 import dev.kelvin.proto.care.SetAsideRequest;
 import dev.kelvin.proto.care.State;
 import dev.kelvin.proto.care.StatusRequest;
@@ -30,12 +35,16 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.codec.http2.Http2Exception;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /** The command {@code kelvin admin}. It calls the admin service of a node, on the peer port. */
 final class AdminCommand {
@@ -49,6 +58,14 @@ final class AdminCommand {
           "Skips revisions that the lost members may have used, and marks all up to there as"
               + " compacted. Without this, clients can miss events.");
 
+  private static final Option DATA_DIR =
+      Option.value(
+          "--data-dir", "DIR", "Data directory of the node. Whoever can read it needs no --user.");
+  private static final Option TOKEN_FILE =
+      Option.value(
+          "--peer-token-file",
+          "FILE",
+          "As for kelvin server, in place of --user. Default: KELVIN_PEER_TOKEN_FILE.");
   private static final long DEADLINE_SECONDS = 40;
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -63,9 +80,11 @@ final class AdminCommand {
         "[MEMBER]", "Transfers leadership to this voter. Default: the one that is best suited."),
     LEAVE("", "Removes the node from its cluster."),
     SET_ASIDE(
-        "MEMBER", "Renames the data of a removed member. The node then waits with an empty disk."),
+        "MEMBER",
+        "Renames the data of a removed or damaged member. The node then waits with an empty disk."),
     LOG_LEVEL(
         "[LEVEL]", "Shows or changes the log level of a node: error, warn, info, debug, trace."),
+    RESET_ROOT("FILE", "Gives root the password in this file. Needs --data-dir."),
     RECOVER(
         "MEMBER",
         "Continues with this member alone, as a new cluster, after a quorum was lost for good.");
@@ -108,7 +127,9 @@ final class AdminCommand {
             (given, console) -> ParsedCommandLine.exit(new AdminCommand(console).run(task, given)),
             task.help)
         .with(task == Task.RECOVER ? new Option[] {NODE, BUMP} : new Option[] {NODE})
-        .with(TlsOptions.ALL.toArray(Option[]::new));
+        .with(TlsOptions.ALL.toArray(Option[]::new))
+        .with(UserOptions.ALL.toArray(Option[]::new))
+        .with(DATA_DIR, TOKEN_FILE);
   }
 
   /**
@@ -133,7 +154,9 @@ final class AdminCommand {
       carryOut(
           task,
           given,
-          CareGrpc.newBlockingStub(channel).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS));
+          credentials(given)
+              .attachTo(CareGrpc.newBlockingStub(channel))
+              .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS));
       return 0;
     } catch (StatusRuntimeException e) {
       var status = e.getStatus();
@@ -151,6 +174,35 @@ final class AdminCommand {
       return 1;
     } finally {
       channel.shutdownNow();
+    }
+  }
+
+  private PeerCredentials credentials(Given given) {
+    var environment = console.environment();
+    var shown =
+        UserOptions.read(given, environment)
+            .map(user -> PeerCredentials.password(user.name(), user.password()))
+            .orElse(PeerCredentials.NONE);
+    if (given.has(DATA_DIR.name())) {
+      return shown.and(token(Path.of(given.text(DATA_DIR.name()), OwnerToken.FILE)));
+    }
+    if (given.has(TOKEN_FILE.name())) {
+      return shown.and(token(Path.of(given.text(TOKEN_FILE.name()))));
+    }
+    var variable = ServerOption.PEER_TOKEN_FILE.variable();
+    return Stream.of(variable, OptionSources.OPTIONAL + variable)
+        .filter(environment::containsKey)
+        .map(name -> Path.of(environment.get(name)))
+        .filter(Files::isRegularFile)
+        .map(AdminCommand::token)
+        .reduce(shown, PeerCredentials::and);
+  }
+
+  private static PeerCredentials token(Path file) {
+    try {
+      return PeerCredentials.tokenIn(file);
+    } catch (IOException e) {
+      throw new UsageException("cannot read " + file + ": " + FileErrors.reason(file, e));
     }
   }
 
@@ -203,6 +255,13 @@ final class AdminCommand {
         var level = parameters.isEmpty() ? "" : parameters.getFirst();
         out.println(node.logLevel(LogLevelRequest.newBuilder().setLevel(level).build()).getLevel());
       }
+      case RESET_ROOT -> {
+        var password =
+            new OptionSources.Value(parameters.getFirst(), "FILE")
+                .parse(file -> LoginOptionParser.passwordIn(Path.of(file)));
+        node.resetRoot(ResetRootRequest.newBuilder().setPassword(password).build());
+        out.println("Password updated");
+      }
       case RECOVER -> show(recover(node, id(parameters), bump(given.text(BUMP.name()))));
     }
   }
@@ -254,6 +313,9 @@ final class AdminCommand {
     out.printf("incarnation  %016x%n", status.getIncarnation());
     if (!status.getRestoreRefusal().isEmpty()) {
       out.printf("not founded  %s%n", status.getRestoreRefusal());
+    }
+    if (!status.getDamage().isEmpty()) {
+      out.printf("damage       %s%n", status.getDamage());
     }
     if (status.getMemberId() != 0) {
       out.printf("member       %016x%n", status.getMemberId());

@@ -21,7 +21,7 @@ enum EtcdFlag {
   INITIAL_ELECTION_TICK_ADVANCE(""),
   LISTEN_PEER_URLS("URL,...", ServerOption.LISTEN_PEER),
   LISTEN_CLIENT_URLS("URL,...", ServerOption.LISTEN_CLIENT),
-  LISTEN_CLIENT_HTTP_URLS("URL", ServerOption.LISTEN_HTTP),
+  LISTEN_CLIENT_HTTP_URLS("URL,...", ServerOption.LISTEN_HTTP),
   MAX_SNAPSHOTS("NUMBER"),
   MAX_WALS("NUMBER"),
   MEMORY_MLOCK(""),
@@ -107,7 +107,7 @@ enum EtcdFlag {
   // Profiling and monitoring
   ENABLE_PPROF(""),
   METRICS("basic|extensive"),
-  LISTEN_METRICS_URLS("URL", ServerOption.LISTEN_HTTP),
+  LISTEN_METRICS_URLS("URL,...", ServerOption.LISTEN_HTTP),
 
   // Logging
   LOGGER("zap"),
@@ -126,7 +126,7 @@ enum EtcdFlag {
   DISTRIBUTED_TRACING_SAMPLING_RATE("NUMBER"),
 
   // Features
-  CORRUPT_CHECK_TIME("DURATION"),
+  CORRUPT_CHECK_TIME("DURATION", ServerOption.CORRUPT_CHECK_TIME),
   COMPACT_HASH_CHECK_TIME("DURATION"),
   COMPACTION_BATCH_LIMIT("NUMBER"),
   PEER_SKIP_CLIENT_SAN_VERIFICATION("", ServerOption.PEER_SKIP_CLIENT_SAN_VERIFICATION),
@@ -219,7 +219,9 @@ enum EtcdFlag {
   /** Whether a node would be the same without the flag. Sample configurations have many. */
   boolean isHarmless(String value) {
     return value.isEmpty()
-        || value.equalsIgnoreCase("false") && (option == null || !option.standard().equals("true"))
+        || value.equalsIgnoreCase("false")
+            && this != CLIENT_CERT_AUTH
+            && (option == null || !option.standard().equals("true"))
         || refusal != null && value.equals(refusal.harmless);
   }
 

@@ -68,6 +68,7 @@ final class EtcdSources {
   private void addVariable(String variable, String text) {
     if (variable.startsWith(PREFIX)
         && !variable.equals(CONFIG_VARIABLE)
+        && !OptionSources.BITNAMI.containsKey(variable)
         && !OptionSources.SERVICE_LINK.matcher(variable).matches()) {
       var key = variable.substring(PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-');
       add(key, variable, new Value(text, variable));

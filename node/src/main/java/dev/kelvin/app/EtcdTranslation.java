@@ -76,27 +76,18 @@ final class EtcdTranslation {
       return;
     }
     var translated = new Value(value.parse(text -> translate(flag, text)), value.spelling());
-    var other = options.put(flag.option().orElseThrow(), translated);
-    if (other != null && !other.text().equals(translated.text())) {
-      throw new OptionException(
-          "%s and %s differ, but a node has one HTTP port: give only one of them"
-              .formatted(other.spelling(), value.spelling()));
-    }
+    boolean beside =
+        flag == EtcdFlag.LISTEN_METRICS_URLS && given.containsKey(EtcdFlag.LISTEN_CLIENT_HTTP_URLS);
+    options.put(beside ? ServerOption.LISTEN_METRICS : flag.option().orElseThrow(), translated);
   }
 
   private static String translate(EtcdFlag flag, String text) {
     return switch (flag) {
       case HEARTBEAT_INTERVAL, ELECTION_TIMEOUT -> text.matches("\\d+") ? text + "ms" : text;
       // Only configuration files have nanoseconds.
-      case WATCH_PROGRESS_NOTIFY_INTERVAL ->
+      case WATCH_PROGRESS_NOTIFY_INTERVAL, CORRUPT_CHECK_TIME ->
           text.matches("\\d{7,18}") ? Long.parseLong(text) / 1_000_000 + "ms" : text;
       case QUOTA_BACKEND_BYTES -> text.startsWith("-") ? "0" : text;
-      case LISTEN_CLIENT_HTTP_URLS, LISTEN_METRICS_URLS -> {
-        if (text.contains(",")) {
-          throw new IllegalArgumentException("must be one URL, because a node has one HTTP port");
-        }
-        yield text.strip();
-      }
       // For numbers out of range, etcd takes its defaults, which are Kelvin's, too.
       case AUTH_TOKEN_TTL -> text.equals("0") ? ServerOption.AUTH_TOKEN_TTL.standard() : text;
       case BCRYPT_COST ->
@@ -164,7 +155,11 @@ final class EtcdTranslation {
    */
   private Value url(EtcdFlag flag, Address address) {
     var urls = given.getOrDefault(flag, value(""));
-    var scheme = SCHEME.matcher(urls.text());
+    var own =
+        Arrays.stream(urls.text().split(","))
+            .filter(url -> url.strip().endsWith("://" + address))
+            .findFirst();
+    var scheme = SCHEME.matcher(own.orElse(urls.text()));
     return new Value((scheme.find() ? scheme.group() : "") + address, urls.spelling());
   }
 

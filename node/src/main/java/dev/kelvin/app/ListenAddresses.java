@@ -8,14 +8,17 @@ import java.util.Optional;
  *
  * @param clients addresses for etcd's gRPC API, at least one
  * @param peers addresses for other nodes and for {@code kelvin admin}, at least one
- * @param http address for health, metrics and REST; with port 0, the system chooses a free port
+ * @param allHttp addresses for health, metrics and REST, at least one; with port 0, the system
+ *     chooses a free port
+ * @param metrics more addresses for health and metrics
  * @param cache address for the binary cache protocol; empty if that port is closed
  * @param json address for JSON lines; empty if that port is closed
  */
 public record ListenAddresses(
     List<Address> clients,
     List<Address> peers,
-    Address http,
+    List<Address> allHttp,
+    List<Address> metrics,
     Optional<Address> cache,
     Optional<Address> json) {
   public ListenAddresses {
@@ -25,6 +28,10 @@ public record ListenAddresses(
 
   Address client() {
     return clients.getFirst();
+  }
+
+  Address http() {
+    return allHttp.getFirst();
   }
 
   Address peer() {

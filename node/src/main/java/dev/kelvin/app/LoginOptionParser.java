@@ -1,12 +1,17 @@
 package dev.kelvin.app;
 
+import dev.kelvin.config.GuardSettings;
+import dev.kelvin.error.FileErrors;
+import dev.kelvin.login.Authenticator;
 import dev.kelvin.login.JwtSettings;
 import dev.kelvin.login.LoginSettings;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Parses the options for logins, which mean the same as in etcd. */
 final class LoginOptionParser {
@@ -76,5 +81,41 @@ final class LoginOptionParser {
       throw new IllegalArgumentException("must be a number from 4 to 31");
     }
     return Integer.parseInt(text);
+  }
+
+  static GuardSettings guards(OptionParser options) {
+    return new GuardSettings(
+        rootPassword(options),
+        options.get(ServerOption.PEER_OPEN, OptionParser::bool),
+        options.get(
+            ServerOption.PEER_TOKEN_FILE,
+            text -> text.isEmpty() ? Optional.empty() : Optional.of(OptionParser.path(text))));
+  }
+
+  /** As in Bitnami's image, the file takes precedence. No message repeats the password. */
+  private static String rootPassword(OptionParser options) {
+    boolean direct = options.get(ServerOption.ROOT_PASSWORD_FILE, String::isEmpty);
+    var option = direct ? ServerOption.ROOT_PASSWORD : ServerOption.ROOT_PASSWORD_FILE;
+    var password = options.get(option, text -> direct ? text : passwordIn(Path.of(text)));
+    if (Authenticator.isTooLong(password)) {
+      throw new OptionException(
+          options.spelling(option) + ": the password must have at most 72 bytes");
+    }
+    return password;
+  }
+
+  /**
+   * @throws IllegalArgumentException with a message for the user
+   */
+  static String passwordIn(Path file) {
+    try {
+      var password = OptionSources.text(file).replaceFirst("[\\r\\n]+\\z", "");
+      if (password.isEmpty()) {
+        throw new IllegalArgumentException("must be a file with a password, and is empty");
+      }
+      return password;
+    } catch (IOException e) {
+      throw new IllegalArgumentException("cannot read it: " + FileErrors.reason(file, e), e);
+    }
   }
 }

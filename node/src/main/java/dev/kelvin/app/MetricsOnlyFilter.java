@@ -2,14 +2,17 @@ package dev.kelvin.app;
 
 import dev.kelvin.api.rest.AdmissionFilter;
 import dev.kelvin.api.rest.HttpConnections;
+import dev.kelvin.transport.ListenAddress;
+import dev.kelvin.transport.VertxInternals;
 import io.quarkus.vertx.http.runtime.filters.Filters;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
 
 /**
- * Hides keys from the HTTP port with {@code --http-metrics-only}. Many people may reach a port that
- * was opened for Prometheus. Clients of the client port still find all that the HTTP port has.
+ * Hides keys from the HTTP port with {@code --http-metrics-only}, and from {@code
+ * --listen-metrics}. Many people may reach a port that was opened for Prometheus. Clients of the
+ * client port still find all that the HTTP port has.
  */
 @Singleton
 public class MetricsOnlyFilter {
@@ -17,13 +20,28 @@ public class MetricsOnlyFilter {
   private static final int FIRST = 1500;
 
   void filter(@Observes Filters filters, Launch launch) {
-    if (launch.options().httpMetricsOnly()) {
-      filters.register(MetricsOnlyFilter::check, FIRST);
+    boolean everywhere = launch.options().httpMetricsOnly();
+    var addresses =
+        launch.options().listenAddresses().metrics().stream().map(Address::socketAddress).toList();
+    if (everywhere || !addresses.isEmpty()) {
+      filters.register(
+          context ->
+              check(
+                  context,
+                  everywhere
+                      || ListenAddress.covers(
+                          addresses,
+                          VertxInternals.handlerContext(context.request())
+                              .channel()
+                              .localAddress())),
+          FIRST);
     }
   }
 
-  private static void check(RoutingContext context) {
-    if (AdmissionFilter.isForEverybody(context) || HttpConnections.isRelayed(context.request())) {
+  private static void check(RoutingContext context, boolean metricsOnly) {
+    if (!metricsOnly
+        || AdmissionFilter.isForEverybody(context)
+        || HttpConnections.isRelayed(context.request())) {
       context.next();
     } else {
       context

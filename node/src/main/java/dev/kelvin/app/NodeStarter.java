@@ -1,5 +1,6 @@
 package dev.kelvin.app;
 
+import com.google.protobuf.ByteString;
 import dev.kelvin.commandline.Version;
 import dev.kelvin.config.NodeConfig;
 import dev.kelvin.datadir.DataDirectory;
@@ -10,6 +11,8 @@ import dev.kelvin.runtime.NodeRuntime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Starts a {@link NodeRuntime} as the node that the servers use. */
 final class NodeStarter {
@@ -20,16 +23,19 @@ final class NodeStarter {
       // An etcd keeps its certificates where this node would write its own.
       DataDirectory.refuseEtcd(options.dataDir());
       var tls = TlsOfPorts.open(options);
-      var authenticator = authenticator(options);
+      var started = new CompletableFuture<NodeRuntime>();
+      var authenticator = authenticator(options, () -> started.join().tokenSecret());
       // A replica that cannot continue must end at once, because its state may be wrong from now
       // on.
       var node =
           NodeRuntime.start(
               config(options, tls),
+              authenticator,
               _ -> {
                 LogOutput.drain();
                 Runtime.getRuntime().halt(1);
               });
+      started.complete(node);
       return new NodeFactory.Running() {
         @Override
         public Node node() {
@@ -71,9 +77,9 @@ final class NodeStarter {
     };
   }
 
-  private static Authenticator authenticator(Options options) {
+  private static Authenticator authenticator(Options options, Supplier<ByteString> secret) {
     try {
-      return new Authenticator(options.login());
+      return new Authenticator(options.login(), secret);
     } catch (IOException e) {
       throw new UncheckedIOException(ServerOption.AUTH_TOKEN.option() + ": " + e.getMessage(), e);
     }
@@ -94,7 +100,9 @@ final class NodeStarter {
         options.storage(),
         options.autoCompaction(),
         options.restoration(),
-        tls.peer());
+        tls.peer(),
+        options.guards(),
+        options.damage());
   }
 
   private static List<PeerAddress> peerAddresses(List<Address> addresses) {

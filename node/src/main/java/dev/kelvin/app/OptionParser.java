@@ -3,6 +3,7 @@ package dev.kelvin.app;
 import dev.kelvin.api.Limits;
 import dev.kelvin.compaction.AutoCompaction;
 import dev.kelvin.config.AdvertisedAddresses;
+import dev.kelvin.config.DamageSettings;
 import dev.kelvin.config.ReplicationSettings;
 import dev.kelvin.config.StorageSettings;
 import dev.kelvin.store.Restoration;
@@ -109,6 +110,10 @@ final class OptionParser {
         clientTls,
         peerTls,
         LoginOptionParser.parse(this),
+        LoginOptionParser.guards(this),
+        new DamageSettings(
+            get(ServerOption.CORRUPT_CHECK_TIME, OptionParser::checkInterval),
+            get(ServerOption.WAIT_WHEN_DAMAGED, OptionParser::bool)),
         get(ServerOption.CACHE_USER, text -> text),
         get(ServerOption.LOG_LEVEL, OptionParser::level),
         logFormat(),
@@ -124,16 +129,21 @@ final class OptionParser {
             ? Address::parse
             : Address::parseListening;
     var peers = get(ServerOption.LISTEN_PEER, text -> list(text, peer));
-    var http = get(ServerOption.LISTEN_HTTP, Address::parseListening);
+    var http = get(ServerOption.LISTEN_HTTP, text -> list(text, Address::parseListening));
+    var metrics =
+        get(ServerOption.LISTEN_METRICS, OptionParser::addresses).stream()
+            .filter(address -> !http.contains(address))
+            .toList();
     var cache = get(ServerOption.LISTEN_CACHE, OptionParser::listenOrNot);
     var json = get(ServerOption.LISTEN_JSON, OptionParser::listenOrNot);
     var taken = new LinkedHashMap<Address, ServerOption>();
     clients.forEach(address -> listen(taken, ServerOption.LISTEN_CLIENT, address));
     peers.forEach(address -> listen(taken, ServerOption.LISTEN_PEER, address));
-    listen(taken, ServerOption.LISTEN_HTTP, http);
+    http.forEach(address -> listen(taken, ServerOption.LISTEN_HTTP, address));
+    metrics.forEach(address -> listen(taken, ServerOption.LISTEN_METRICS, address));
     cache.ifPresent(address -> listen(taken, ServerOption.LISTEN_CACHE, address));
     json.ifPresent(address -> listen(taken, ServerOption.LISTEN_JSON, address));
-    return new ListenAddresses(clients, peers, http, cache, json);
+    return new ListenAddresses(clients, peers, http, metrics, cache, json);
   }
 
   private AdvertisedAddresses advertisedAddresses(
@@ -159,7 +169,10 @@ final class OptionParser {
     var json = listen.json().map(address -> new Address(client.host(), address.port()).toString());
     // While clients may do without TLS, they get an address that all of them can use. Other nodes
     // understand both, so they use TLS as soon as they can.
-    boolean clientsNeedTls = clientTls.isPresent() && !clientTls.get().optional();
+    boolean clientsNeedTls =
+        clientTls.isPresent()
+            && !clientTls.get().optional()
+            && !values.get(ServerOption.ADVERTISE_CLIENT).text().startsWith("http:");
     boolean https = values.get(ServerOption.ADVERTISE_CLIENT).text().startsWith("https:");
     return new AdvertisedAddresses(
         client.url(clientsNeedTls || https), peer.url(peerTls.isPresent()), json.orElse(""));
@@ -397,6 +410,14 @@ final class OptionParser {
       throw new IllegalArgumentException("must be a number of revisions");
     }
     return Long.parseLong(text);
+  }
+
+  private static Duration checkInterval(String text) {
+    var interval = text.equals("0") ? Duration.ZERO : duration(text);
+    if (!interval.isZero() && interval.compareTo(MIN_AGE) < 0) {
+      throw new IllegalArgumentException("must be 0, or at least 1s");
+    }
+    return interval;
   }
 
   private static Duration progressInterval(String text) {

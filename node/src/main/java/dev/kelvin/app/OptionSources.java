@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
@@ -34,6 +35,17 @@ final class OptionSources {
 
   /** Options of the JVM. The launcher script reads them, and the node does not. */
   private static final String JAVA_OPTIONS = "KELVIN_JAVA_OPTS";
+
+  /** Variables of Bitnami's image of etcd. Without their effect, a store would stay open. */
+  static final Map<String, ServerOption> BITNAMI =
+      Map.of(
+          "ETCD_ROOT_PASSWORD",
+          ServerOption.ROOT_PASSWORD,
+          "ETCD_ROOT_PASSWORD_FILE",
+          ServerOption.ROOT_PASSWORD_FILE);
+
+  /** Begins variables that a release without their option ignores. */
+  static final String OPTIONAL = "OPTIONAL_";
 
   /** Path of the configuration file. */
   static final String CONFIG_VARIABLE = "KELVIN_CONFIG";
@@ -102,6 +114,16 @@ final class OptionSources {
 
   private static Map<ServerOption, Value> environment(Map<String, String> environment) {
     var values = new EnumMap<ServerOption, Value>(ServerOption.class);
+    var aliases = new HashMap<>(BITNAMI);
+    for (var option : ServerOption.values()) {
+      aliases.put(OPTIONAL + option.variable(), option);
+    }
+    aliases.forEach(
+        (variable, option) -> {
+          if (!environment.getOrDefault(variable, "").isEmpty()) {
+            values.put(option, new Value(environment.get(variable), variable));
+          }
+        });
     // Sorted, so that the same mistakes give the same message.
     new TreeMap<>(environment)
         .forEach(

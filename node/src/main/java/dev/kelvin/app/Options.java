@@ -3,6 +3,8 @@ package dev.kelvin.app;
 import dev.kelvin.api.Limits;
 import dev.kelvin.compaction.AutoCompaction;
 import dev.kelvin.config.AdvertisedAddresses;
+import dev.kelvin.config.DamageSettings;
+import dev.kelvin.config.GuardSettings;
 import dev.kelvin.config.ReplicationSettings;
 import dev.kelvin.config.StorageSettings;
 import dev.kelvin.login.LoginSettings;
@@ -53,6 +55,8 @@ public record Options(
     Optional<TlsSettings> clientTls,
     Optional<TlsSettings> peerTls,
     LoginSettings login,
+    GuardSettings guards,
+    DamageSettings damage,
     String cacheUser,
     String logLevel,
     LogFormat logFormat,
@@ -74,7 +78,10 @@ public record Options(
         + " listen-peer="
         + list(listenAddresses.peers())
         + " listen-http="
-        + listenAddresses.http()
+        + list(listenAddresses.allHttp())
+        + (listenAddresses.metrics().isEmpty()
+            ? ""
+            : " listen-metrics=" + list(listenAddresses.metrics()))
         + (httpMetricsOnly ? " http-metrics-only" : "")
         + (grpcGateway ? "" : " enable-grpc-gateway=false")
         + listenAddresses.cache().map(address -> " listen-cache=" + address).orElse("")
@@ -134,6 +141,11 @@ public record Options(
         + login.tokenTtl().toMillis()
         + "ms bcrypt-cost="
         + login.bcryptCost()
+        + guards
+        + " corrupt-check-time="
+        + damage.checkInterval().toSeconds()
+        + "s"
+        + (damage.waitWhenDamaged() ? " wait-when-damaged" : "")
         + (cacheUser.isEmpty() ? "" : " cache-user=" + cacheUser);
   }
 

@@ -19,7 +19,8 @@ final class Ports {
   static Optional<String> problem(ListenAddresses addresses) {
     return problem(ServerOption.LISTEN_CLIENT, addresses.clients().stream())
         .or(() -> problem(ServerOption.LISTEN_PEER, addresses.peers().stream()))
-        .or(() -> problem(ServerOption.LISTEN_HTTP, Stream.of(addresses.http())))
+        .or(() -> problem(ServerOption.LISTEN_HTTP, addresses.allHttp().stream()))
+        .or(() -> problem(ServerOption.LISTEN_METRICS, addresses.metrics().stream()))
         .or(() -> problem(ServerOption.LISTEN_CACHE, addresses.cache().stream()))
         .or(() -> problem(ServerOption.LISTEN_JSON, addresses.json().stream()));
   }

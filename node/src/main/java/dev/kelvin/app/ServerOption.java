@@ -24,9 +24,14 @@ enum ServerOption {
       "Addresses for other nodes and kelvin admin."),
   LISTEN_HTTP(
       "listen-http",
-      "HOST:PORT",
+      "HOST:PORT,...",
       "127.0.0.1:2381",
-      "Address for the HTTP API, health checks and metrics. Port 0: any free port."),
+      "Addresses for the HTTP API, health checks and metrics. Port 0: any free port."),
+  LISTEN_METRICS(
+      "listen-metrics",
+      "HOST:PORT,...",
+      "",
+      "More addresses, only for health checks, metrics and version. Default: none."),
   HTTP_METRICS_ONLY(
       "http-metrics-only",
       "BOOLEAN",
@@ -79,6 +84,16 @@ enum ServerOption {
       "BOOLEAN",
       "false",
       "End the process when the node is removed from its cluster, as etcd does."),
+  CORRUPT_CHECK_TIME(
+      "corrupt-check-time",
+      "DURATION",
+      "6h",
+      "Time between two checks of all files, and of the keys against other members. 0: never."),
+  WAIT_WHEN_DAMAGED(
+      "wait-when-damaged",
+      "BOOLEAN",
+      "false",
+      "With damaged data, start and wait to be replaced. The operator sets this."),
   FROM_SNAPSHOT(
       "from-snapshot",
       "FILE",
@@ -158,8 +173,8 @@ enum ServerOption {
   CLIENT_CERT_AUTH(
       "client-cert-auth",
       "BOOLEAN",
-      "false",
-      "Require certificates of clients. --trusted-ca-file does so, too, and is needed."),
+      "",
+      "Whether the certificate of a client names its user. Default: true with --trusted-ca-file."),
   CLIENT_CRL_FILE("client-crl-file", "FILE", "", "List of revoked certificates of clients."),
   CLIENT_CERT_ALLOWED_CN(
       "client-cert-allowed-cn", "NAME,...", "", "Common names that clients may have."),
@@ -235,6 +250,26 @@ enum ServerOption {
       "300s",
       "Time for which a simple token is valid after its last use."),
   BCRYPT_COST("bcrypt-cost", "NUMBER", "10", "Cost of the hashes of new passwords, 4 to 31."),
+  ROOT_PASSWORD_FILE(
+      "root-password-file",
+      "FILE",
+      "",
+      "Serve no client until authentication is on, and switch it on with this password for root."),
+  ROOT_PASSWORD(
+      "root-password",
+      "PASSWORD",
+      "",
+      "The same without a file. Use its variable, because others can see arguments."),
+  PEER_TOKEN_FILE(
+      "peer-token-file",
+      "FILE",
+      "",
+      "File with a secret that counts as a node's certificate for joins and kelvin admin."),
+  PEER_OPEN(
+      "peer-open",
+      "BOOLEAN",
+      "false",
+      "Let everybody join and use kelvin admin, although authentication is on."),
   CACHE_USER(
       "cache-user",
       "NAME",

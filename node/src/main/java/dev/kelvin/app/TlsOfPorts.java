@@ -18,9 +18,16 @@ record TlsOfPorts(PortTls client, PortTls peer) implements AutoCloseable {
    */
   static TlsOfPorts open(Options options) {
     var mistakes = new ClientErrorLog(System::nanoTime, LOG::info);
-    return new TlsOfPorts(
-        PortTls.open(options.clientTls(), mistakes::tell),
-        PortTls.open(options.peerTls(), mistakes::tell));
+    var tls =
+        new TlsOfPorts(
+            PortTls.open(options.clientTls(), mistakes::tell),
+            PortTls.open(options.peerTls(), mistakes::tell));
+    if (tls.peer.admitsApplications()) {
+      LOG.warn(
+          "the peer port accepts the certificates of applications, too; give the nodes a CA of their"
+              + " own, or set --peer-cert-allowed-cn or --peer-cert-allowed-hostname");
+    }
+    return tls;
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.kelvin.transport.ClientRules;
 import dev.kelvin.transport.CredentialFiles;
 import dev.kelvin.transport.SelfSigned;
 import dev.kelvin.transport.TlsSettings;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -65,7 +66,10 @@ final class TlsOptionParser {
                 file(ServerOption.CLIENT_CRL_FILE),
                 names(ServerOption.CLIENT_CERT_ALLOWED_CN),
                 names(ServerOption.CLIENT_CERT_ALLOWED_HOSTNAME),
-                false));
+                false,
+                !options.get(ServerOption.CLIENT_CERT_AUTH, "false"::equals),
+                Optional.empty()),
+            plain(ServerOption.LISTEN_CLIENT));
     // A proxy with a certificate of its own can stand before a node without TLS. The HTTP port
     // always takes connections without TLS, too.
     refuseHttps(
@@ -73,15 +77,13 @@ final class TlsOptionParser {
         source,
         ServerOption.LISTEN_CLIENT,
         ServerOption.LISTEN_HTTP,
+        ServerOption.LISTEN_METRICS,
         ServerOption.LISTEN_CACHE,
         ServerOption.LISTEN_JSON);
-    refuseHttp(
-        tls,
-        source,
-        ServerOption.LISTEN_CLIENT,
-        ServerOption.ADVERTISE_CLIENT,
-        ServerOption.LISTEN_CACHE,
-        ServerOption.LISTEN_JSON);
+    if (plain(ServerOption.LISTEN_CLIENT).isEmpty()) {
+      refuseHttp(tls, source, ServerOption.LISTEN_CLIENT, ServerOption.ADVERTISE_CLIENT);
+    }
+    refuseHttp(tls, source, ServerOption.LISTEN_CACHE, ServerOption.LISTEN_JSON);
     return tls;
   }
 
@@ -112,10 +114,27 @@ final class TlsOptionParser {
                 file(ServerOption.PEER_CRL_FILE),
                 names(ServerOption.PEER_CERT_ALLOWED_CN),
                 names(ServerOption.PEER_CERT_ALLOWED_HOSTNAME),
-                !options.get(ServerOption.PEER_SKIP_CLIENT_SAN_VERIFICATION, OptionParser::bool)));
+                !options.get(ServerOption.PEER_SKIP_CLIENT_SAN_VERIFICATION, OptionParser::bool),
+                false,
+                file(ServerOption.TRUSTED_CA_FILE)),
+            plain(ServerOption.LISTEN_PEER));
     refuseHttps(tls, source, PEER_ADDRESSES);
-    refuseHttp(tls, source, PEER_ADDRESSES);
+    if (plain(ServerOption.LISTEN_PEER).isEmpty()) {
+      refuseHttp(tls, source, PEER_ADDRESSES);
+    }
     return tls;
+  }
+
+  /**
+   * Returns the addresses with {@code http://} in a list that has others, too. A certificate for
+   * none of the addresses is a mistake.
+   */
+  private List<InetSocketAddress> plain(ServerOption option) {
+    var urls = names(option);
+    var plain = urls.stream().filter(url -> url.startsWith("http://")).toList();
+    return plain.equals(urls)
+        ? List.of()
+        : plain.stream().map(url -> Address.parseListening(url).socketAddress()).toList();
   }
 
   /**
@@ -159,7 +178,8 @@ final class TlsOptionParser {
       Optional<CredentialFiles> named,
       Optional<CredentialFiles> outgoing,
       Optional<SelfSigned> selfSigned,
-      ClientRules clients) {
+      ClientRules clients,
+      List<InetSocketAddress> plain) {
     var protocols = protocols();
     var suites = names(ServerOption.CIPHER_SUITES);
     boolean optional = options.get(ServerOption.TLS_OPTIONAL, OptionParser::bool);
@@ -168,7 +188,14 @@ final class TlsOptionParser {
     return files.map(
         own ->
             new TlsSettings(
-                own, outgoing.orElse(own), selfSigned, clients, protocols, suites, optional));
+                own,
+                outgoing.orElse(own),
+                selfSigned,
+                clients,
+                protocols,
+                suites,
+                optional,
+                plain));
   }
 
   /**
@@ -192,7 +219,8 @@ final class TlsOptionParser {
 
   private boolean given(ServerOption option) {
     if (option.flag()) {
-      return options.get(option, OptionParser::bool);
+      return options.get(
+          option, text -> !text.equals(option.standard()) && OptionParser.bool(text));
     }
     return !options.get(option, text -> text).isEmpty();
   }

@@ -33,7 +33,9 @@ public record NodeConfig(
     StorageSettings storage,
     AutoCompaction autoCompaction,
     Optional<Restoration> restoration,
-    PortTls peerTls) {
+    PortTls peerTls,
+    GuardSettings guards,
+    DamageSettings damage) {
   public NodeConfig {
     listenPeer = List.copyOf(listenPeer);
     join = List.copyOf(join);

@@ -50,12 +50,13 @@ public final class DataCheck {
    */
   public static void parts(DataDirectory directory, Identity identity) {
     if (isEmpty(directory.raft())) {
-      throw new StartException(
+      throw StartException.damage(
           "%s is missing or empty, but %s names member %016x: the log is lost, and with it what this member has promised; put it back, or %s"
               .formatted(directory.raft(), directory.identityFile(), identity.memberId(), REMEDY));
     }
     owner(directory.raft(), identity);
     owner(directory.store(), identity);
+    DamageMark.check(directory);
   }
 
   private static boolean isEmpty(Path part) {
@@ -114,6 +115,12 @@ public final class DataCheck {
   }
 
   private static StartException refusal(Path part, String why, RuntimeException e) {
-    return new StartException("cannot open %s: %s".formatted(part, why), e);
+    boolean damage =
+        switch (e) {
+          case StoreException store -> store.isDamage();
+          case CorruptLogException log -> log.isDamage();
+          default -> e instanceof IllegalStateException;
+        };
+    return new StartException("cannot open %s: %s".formatted(part, why), e, damage);
   }
 }

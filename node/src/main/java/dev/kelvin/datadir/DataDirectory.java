@@ -17,6 +17,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.function.LongPredicate;
+import org.jboss.logging.Logger;
 
 /**
  * The data directory of a node. It contains {@code LOCK} (locked while a process uses the
@@ -27,7 +29,9 @@ import java.util.Optional;
  * {@code store/} do not count.
  */
 public final class DataDirectory implements AutoCloseable {
+  private static final Logger LOG = Logger.getLogger("kelvin.member");
   private static final String IDENTITY = "identity";
+  private static final String DAMAGED_DATA = "set-aside-damaged-%016x-";
 
   private final Path path;
   private final FileChannel lockFile;
@@ -48,7 +52,14 @@ public final class DataDirectory implements AutoCloseable {
   public static DataDirectory open(Path path) {
     refuseEtcd(path);
     try {
-      Files.createDirectories(path);
+      if (!Files.isDirectory(path)) {
+        Files.createDirectories(path);
+        PrivateFiles.restrict(path);
+      }
+      // A directory that was there may have other uses, so only the node's own parts are closed.
+      try (var parts = Files.newDirectoryStream(path, "{raft,store,set-aside-*}")) {
+        parts.forEach(PrivateFiles::restrict);
+      }
       var channel =
           FileChannel.open(
               path.resolve("LOCK"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -239,7 +250,7 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  private static void sync(Path directory) throws IOException {
+  static void sync(Path directory) throws IOException {
     try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     }
@@ -254,6 +265,8 @@ public final class DataDirectory implements AutoCloseable {
     try {
       Files.createDirectories(raft());
       Files.createDirectories(store());
+      PrivateFiles.restrict(raft());
+      PrivateFiles.restrict(store());
       DataCheck.own(raft(), incarnation);
       DataCheck.own(store(), incarnation);
     } catch (IOException e) {
@@ -263,8 +276,13 @@ public final class DataDirectory implements AutoCloseable {
 
   /** Deletes what an interrupted founding or join has left. */
   void clear() {
+    DamageMark.clear(this);
+    delete(raft(), store());
+  }
+
+  private void delete(Path... directories) {
     try {
-      for (var directory : new Path[] {raft(), store()}) {
+      for (var directory : directories) {
         if (Files.exists(directory)) {
           try (var files = Files.walk(directory)) {
             for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -286,8 +304,40 @@ public final class DataDirectory implements AutoCloseable {
    * @return the subdirectory
    */
   public Path setAside(Identity identity) {
+    return moveTo(path.resolve("set-aside-%016x".formatted(identity.memberId())));
+  }
+
+  /**
+   * As {@link #setAside}, for damaged data. It stays until the node is in the same cluster again.
+   */
+  public Path setDamagedAside(Identity identity) {
+    return moveTo(
+        path.resolve(
+            DAMAGED_DATA.formatted(identity.clusterId()) + "%016x".formatted(identity.memberId())));
+  }
+
+  /**
+   * Deletes the damaged data of earlier members of a cluster that has admitted this node.
+   *
+   * @param wanted decides by the size of the data in bytes
+   */
+  public void deleteDamaged(long clusterId, LongPredicate wanted) {
+    try (var kept = Files.newDirectoryStream(path, DAMAGED_DATA.formatted(clusterId) + "*")) {
+      for (var aside : kept) {
+        try (var files = Files.walk(aside)) {
+          if (wanted.test(files.mapToLong(file -> file.toFile().length()).sum())) {
+            delete(aside);
+            LOG.infof("deleted the damaged data in %s", aside);
+          }
+        }
+      }
+    } catch (IOException e) {
+      throw StartException.cannot("read", path, e);
+    }
+  }
+
+  private Path moveTo(Path aside) {
     try {
-      var aside = path.resolve("set-aside-%016x".formatted(identity.memberId()));
       Files.createDirectories(aside);
       for (var part : new Path[] {raft(), store(), path.resolve(IDENTITY)}) {
         if (Files.exists(part)) {

@@ -1,6 +1,7 @@
 package dev.kelvin.datadir;
 
 import java.security.SecureRandom;
+import java.util.HexFormat;
 
 /** Creates unique IDs for incarnations, members and clusters. */
 public final class Ids {
@@ -14,5 +15,12 @@ public final class Ids {
       id = random.nextLong();
     } while (id == 0);
     return id;
+  }
+
+  /** Returns 256 random bits, in hexadecimal. */
+  public static String secret() {
+    var bytes = new byte[32];
+    new SecureRandom().nextBytes(bytes);
+    return HexFormat.of().formatHex(bytes);
   }
 }

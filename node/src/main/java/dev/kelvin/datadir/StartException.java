@@ -8,12 +8,28 @@ import java.nio.file.Path;
 public final class StartException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
+  private final boolean damage;
+
   public StartException(String message) {
-    super(message);
+    this(message, null);
   }
 
   public StartException(String message, Throwable cause) {
+    this(message, cause, false);
+  }
+
+  StartException(String message, Throwable cause, boolean damage) {
     super(message, cause);
+    this.damage = damage;
+  }
+
+  public static StartException damage(String message) {
+    return new StartException(message, null, true);
+  }
+
+  /** Whether the member's data is damaged, so that its replacement would help. */
+  public boolean isDamage() {
+    return damage;
   }
 
   /**

@@ -1,5 +1,7 @@
 package dev.kelvin.datadir;
 
+import dev.kelvin.auth.AuthState;
+import dev.kelvin.auth.RootPassword;
 import dev.kelvin.config.StorageSettings;
 import dev.kelvin.log.Disk;
 import dev.kelvin.log.DurableLog;
@@ -21,7 +23,9 @@ import dev.kelvin.store.SnapshotFile;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.StoreConfig;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Creates and opens the log and the store of a data directory, with the node's settings. */
 public final class Storage {
@@ -65,21 +69,35 @@ public final class Storage {
     }
   }
 
-  /** Writes the log of a new cluster with {@code first} as its only member. */
+  /**
+   * Writes the log of a new cluster with {@code first} as its only member.
+   *
+   * @param rootHash if present, the cluster begins locked, with this password for root
+   */
   public static void found(
-      DataDirectory directory, StorageSettings settings, long clusterId, Member first) {
-    var command =
-        CommandCodec.standard()
-            .encode(
-                CommandKind.MEMBER,
-                first.id(),
-                0,
-                0,
-                MemberChangeCodec.encode(new MemberChange.Found(clusterId, first)));
-    var hardState = new HardState(1, first.id(), 1);
+      DataDirectory directory,
+      StorageSettings settings,
+      long clusterId,
+      Member first,
+      Optional<String> rootHash) {
+    var codec = CommandCodec.standard();
+    var founding = MemberChangeCodec.encode(new MemberChange.Found(clusterId, first));
+    var entries = new ArrayList<Entry>();
+    entries.add(
+        new Entry(
+            1,
+            1,
+            EntryKind.MEMBERSHIP,
+            codec.encode(CommandKind.MEMBER, first.id(), 0, 0, founding)));
+    for (var lock :
+        rootHash.map(hash -> RootPassword.commands(AuthState.NONE, hash)).orElse(List.of())) {
+      var command = codec.encode(CommandKind.AUTH, first.id(), 0, 0, lock.toByteArray());
+      entries.add(new Entry(entries.size() + 1, 1, EntryKind.COMMAND, command));
+    }
+    var hardState = new HardState(1, first.id(), entries.size());
     try (var log =
         DurableLog.create(new FileDisk(directory.raft()), logConfig(settings), hardState, 0, 0)) {
-      log.append(null, List.of(new Entry(1, 1, EntryKind.MEMBERSHIP, command)));
+      log.append(null, entries);
       log.sync();
     }
   }
@@ -97,12 +115,14 @@ public final class Storage {
       StorageSettings settings,
       long clusterId,
       Member first,
-      Restoration from) {
+      Restoration from,
+      Optional<String> rootHash) {
     var summary =
         from.restore(
             FileStoreDirectory.open(directory.store()),
             storeConfig(settings),
-            new MemberChange.Found(clusterId, first));
+            new MemberChange.Found(clusterId, first),
+            rootHash);
     var at = Restoration.FOUNDED;
     DurableLog.create(
             new FileDisk(directory.raft()),

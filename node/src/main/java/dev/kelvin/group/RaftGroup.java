@@ -1,9 +1,12 @@
 package dev.kelvin.group;
 
+import com.google.protobuf.ByteString;
 import dev.kelvin.compaction.Compactor;
 import dev.kelvin.config.NodeConfig;
 import dev.kelvin.config.ReplicationSettings;
 import dev.kelvin.config.StorageSettings;
+import dev.kelvin.datadir.ClusterSecret;
+import dev.kelvin.datadir.DamageMark;
 import dev.kelvin.datadir.DataCheck;
 import dev.kelvin.datadir.DataDirectory;
 import dev.kelvin.datadir.Identity;
@@ -73,6 +76,7 @@ public final class RaftGroup implements AutoCloseable {
   private final Defragmentation defragmentation;
   private final ReplicaEvents events;
   private final MemberMetrics measures;
+  private final ClusterSecret secret;
 
   private RaftGroup(
       DurableLog log,
@@ -89,7 +93,9 @@ public final class RaftGroup implements AutoCloseable {
       Compactor compactor,
       Defragmentation defragmentation,
       ReplicaEvents events,
-      MemberMetrics measures) {
+      MemberMetrics measures,
+      ClusterSecret secret) {
+    this.secret = secret;
     this.log = log;
     this.store = store;
     this.storeDirectory = storeDirectory;
@@ -120,6 +126,8 @@ public final class RaftGroup implements AutoCloseable {
     var replication = config.replication();
     var storage = config.storage();
     DataCheck.parts(directory, identity);
+    DamageMark.clear(directory);
+    var secret = new ClusterSecret(directory, identity.clusterId());
     var storeDirectory =
         DataCheck.open(directory.store(), () -> FileStoreDirectory.open(directory.store()));
     if (!storeDirectory.leftovers().isEmpty()) {
@@ -186,6 +194,8 @@ public final class RaftGroup implements AutoCloseable {
                     CommandCodec.standard(),
                     events,
                     RandomGenerator.of("L64X128MixRandom")));
+    store.anticipateUsers(log);
+    store.listenForSecret(secret::accept);
     var threads = new ReplicaThreads(replica, events, loops.next());
     var spaceWatch =
         new DiskSpaceMonitor(
@@ -257,7 +267,8 @@ public final class RaftGroup implements AutoCloseable {
         compactor,
         defragmentation,
         events,
-        measures);
+        measures,
+        secret);
   }
 
   private static Store openStore(
@@ -273,12 +284,17 @@ public final class RaftGroup implements AutoCloseable {
       RaftReplica.mismatch(log, applied, true)
           .ifPresent(
               why -> {
-                throw new StartException(why);
+                throw StartException.damage(why);
               });
     }
     var store = DataCheck.open(directory.store(), () -> Storage.openStore(files, storage));
     try {
       DataCheck.cluster(directory.store(), store.cluster().id(), identity);
+      RaftReplica.mismatch(log, store.applied(), store.awaitsLog())
+          .ifPresent(
+              why -> {
+                throw StartException.damage("cannot open %s: %s".formatted(directory.path(), why));
+              });
       return store;
     } catch (RuntimeException e) {
       store.close();
@@ -316,6 +332,10 @@ public final class RaftGroup implements AutoCloseable {
 
   public Store store() {
     return store;
+  }
+
+  public ByteString secret() {
+    return secret.value();
   }
 
   public LeaseForwarder leases() {

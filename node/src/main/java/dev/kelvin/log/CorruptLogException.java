@@ -10,21 +10,30 @@ public final class CorruptLogException extends RuntimeException {
       "restore this member: stop it, move its data directory away, remove the member from the"
           + " cluster and join it again";
 
+  private final boolean damage;
+
   CorruptLogException(String file, long offset, String what) {
-    super("log file " + file + ", offset " + offset + ": " + what + "; " + REMEDY);
+    this(true, "log file " + file + ", offset " + offset + ": " + what + "; " + REMEDY);
   }
 
-  private CorruptLogException(String message) {
+  private CorruptLogException(boolean damage, String message) {
     super(message);
+    this.damage = damage;
+  }
+
+  /** False if a later version wrote the log. */
+  public boolean isDamage() {
+    return damage;
   }
 
   static CorruptLogException missing(long segment) {
     return new CorruptLogException(
-        "log file " + Segment.name(segment) + " is missing; put it back, or " + REMEDY);
+        true, "log file " + Segment.name(segment) + " is missing; put it back, or " + REMEDY);
   }
 
   static CorruptLogException newerFormat(String file, int version) {
     return new CorruptLogException(
+        false,
         "log file "
             + file
             + " has format version "

@@ -3,17 +3,19 @@ package dev.kelvin.login;
 import com.google.protobuf.ByteString;
 import dev.kelvin.auth.AuthChanges;
 import dev.kelvin.auth.AuthState;
+import dev.kelvin.auth.PasswordHasher;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.task.LowPriority;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Supplier;
 
 /** Finds out who the clients of a node are. Thread-safe. */
-public final class Authenticator implements AutoCloseable {
+public final class Authenticator implements PasswordHasher, AutoCloseable {
   private static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 4);
 
   private final ScheduledThreadPoolExecutor threads =
@@ -45,14 +47,15 @@ public final class Authenticator implements AutoCloseable {
   }
 
   /**
+   * @param secret returns the part of the key for simple tokens that no snapshot has
    * @throws IOException if the keys for tokens cannot be used; the message says what to do
    */
-  public Authenticator(LoginSettings settings) throws IOException {
+  public Authenticator(LoginSettings settings, Supplier<ByteString> secret) throws IOException {
     passwords = new Passwords(settings.bcryptCost(), queue);
     try {
       tokens =
           settings.jwt() == null
-              ? new SimpleTokens(settings.tokenTtl(), System::currentTimeMillis)
+              ? new SimpleTokens(settings.tokenTtl(), System::currentTimeMillis, secret)
               : new JwtTokens(settings.jwt(), System::currentTimeMillis, threads);
     } catch (IOException e) {
       close();
@@ -152,6 +155,35 @@ public final class Authenticator implements AutoCloseable {
   /** Hashes a new password, which must not be too long. The hash is in Base64. */
   public void hash(String password, Receiver<String> then) {
     passwords.hash(password, then);
+  }
+
+  @Override
+  public String hashNow(String password) {
+    if (password.isEmpty() || isTooLong(password)) {
+      throw new IllegalArgumentException("must have 1 to " + Passwords.MAX_BYTES + " bytes");
+    }
+    return passwords.hash(password);
+  }
+
+  @Override
+  public boolean matches(AuthState state, String user, String password) {
+    var right = new CompletableFuture<Boolean>();
+    login(
+        () -> state,
+        user,
+        password,
+        new Receiver<>() {
+          @Override
+          public void done(Caller.LoggedIn login) {
+            right.complete(true);
+          }
+
+          @Override
+          public void refused(ApiError refusal) {
+            right.complete(false);
+          }
+        });
+    return right.join();
   }
 
   public LoginMeter meter() {

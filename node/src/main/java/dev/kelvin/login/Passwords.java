@@ -161,16 +161,19 @@ final class Passwords {
     }
   }
 
+  String hash(String password) {
+    return Base64.getEncoder()
+        .encodeToString(HASHER.hash(cost, password.getBytes(StandardCharsets.UTF_8)));
+  }
+
   void hash(String password, Authenticator.Receiver<String> then) {
-    var bytes = password.getBytes(StandardCharsets.UTF_8);
     boolean added =
         queue.add(
             NOBODY,
             new LoginQueue.Task() {
               @Override
               public boolean run() {
-                var hash = HASHER.hash(cost, bytes);
-                then.done(Base64.getEncoder().encodeToString(hash));
+                then.done(hash(password));
                 return true;
               }
 

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -19,9 +20,9 @@ import javax.crypto.spec.SecretKeySpec;
  * its issue in milliseconds since 1970 (8 bytes), the auth revision at that time (8), a signature
  * (32) and the user's name.
  *
- * <p>The key of the signature is the stored hash of the user's password. So a new password ends all
- * tokens of the user, on all members, and so does the end of the user. As in etcd, all tokens end
- * when authentication is switched off.
+ * <p>The key of the signature is the cluster's secret and the stored hash of the user's password.
+ * So a new password ends all tokens of the user, on all members, and so does the end of the user.
+ * As in etcd, all tokens end when authentication is switched off.
  *
  * <p>A token is valid for some time after its issue, and after each use on the same node.
  */
@@ -54,12 +55,14 @@ final class SimpleTokens implements Tokens {
 
   private final long ttlMillis;
   private final LongSupplier clock;
+  private final Supplier<ByteString> secret;
   private final RecentMap<String, Session> sessions = new RecentMap<>(2 * REMEMBERED);
 
   /**
    * @param clock tells the time in milliseconds since 1970
    */
-  SimpleTokens(Duration ttl, LongSupplier clock) {
+  SimpleTokens(Duration ttl, LongSupplier clock, Supplier<ByteString> secret) {
+    this.secret = secret;
     ttlMillis = ttl.toMillis();
     this.clock = clock;
   }
@@ -77,11 +80,10 @@ final class SimpleTokens implements Tokens {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(token.array());
   }
 
-  private static byte[] signature(
-      long issued, long revision, byte[] name, ByteString passwordHash) {
+  private byte[] signature(long issued, long revision, byte[] name, ByteString passwordHash) {
     try {
       var mac = Mac.getInstance(ALGORITHM);
-      mac.init(new SecretKeySpec(passwordHash.toByteArray(), ALGORITHM));
+      mac.init(new SecretKeySpec(secret.get().concat(passwordHash).toByteArray(), ALGORITHM));
       mac.update(ByteBuffer.allocate(SIGNATURE_AT).putLong(issued).putLong(revision).flip());
       return mac.doFinal(name);
     } catch (GeneralSecurityException e) {

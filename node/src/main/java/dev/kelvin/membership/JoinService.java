@@ -1,5 +1,6 @@
 package dev.kelvin.membership;
 
+import dev.kelvin.auth.AuthState;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.peer.JoinRequest;
 import dev.kelvin.proto.peer.JoinResponse;
@@ -25,16 +26,20 @@ import org.jboss.logging.Logger;
 public final class JoinService {
   private static final Logger LOG = Logger.getLogger("kelvin.member");
 
+  private static final String UNANNOUNCED =
+      "kelvin: authentication is on, so root must announce this node (etcdctl member add %s"
+          + " --peer-urls=%s), or it needs a node's certificate or --root-password-file. Members"
+          + " with --peer-open admit every node";
+
   private final Supplier<Replica> replica;
   private final Supplier<ClusterState> cluster;
-  private final BooleanSupplier users;
+  private final Supplier<AuthState> users;
 
   /**
    * @param replica returns null while this node is not a member
-   * @param users whether the cluster has ever had users or roles
    */
   public JoinService(
-      Supplier<Replica> replica, Supplier<ClusterState> cluster, BooleanSupplier users) {
+      Supplier<Replica> replica, Supplier<ClusterState> cluster, Supplier<AuthState> users) {
     this.replica = replica;
     this.cluster = cluster;
     this.users = users;
@@ -53,7 +58,11 @@ public final class JoinService {
     return z == 0 ? 1 : z;
   }
 
-  public void join(JoinRequest request, StreamObserver<JoinResponse> answer) {
+  /**
+   * @param needsAnnouncement whether the node may only take the place of a member that was added
+   */
+  public void join(
+      JoinRequest request, BooleanSupplier needsAnnouncement, StreamObserver<JoinResponse> answer) {
     var running = replica.get();
     if (running == null) {
       refuse(answer, Status.UNAVAILABLE, "this node is not a member itself");
@@ -66,7 +75,7 @@ public final class JoinService {
           "a node that joins must say its incarnation and address");
       return;
     }
-    if (users.getAsBoolean() && request.getFormat() < CommandCodec.USERS) {
+    if (users.get().used() && request.getFormat() < CommandCodec.USERS) {
       refuse(answer, ApiError.MEMBER_TOO_OLD);
       return;
     }
@@ -93,12 +102,46 @@ public final class JoinService {
       refuse(answer, refusal.get());
       return;
     }
-    LOG.infof("%s asks to join from %s", request.getName(), request.getPeerUrlsList());
-    running.propose(
-        CommandKind.MEMBER,
-        MemberChangeCodec.encode(change),
+    // This node may not know yet that authentication is on, or that the member was added.
+    running.barrier(
         Runnable::run,
-        new Completion(member.id(), answer));
+        new Replica.Barrier() {
+          @Override
+          public void reached() {
+            if (needsAnnouncement.getAsBoolean() && !isAnnounced(member)) {
+              refuse(
+                  answer,
+                  Status.PERMISSION_DENIED,
+                  UNANNOUNCED.formatted(member.name(), peerUrls.getFirst()));
+              return;
+            }
+            LOG.infof("%s asks to join from %s", request.getName(), request.getPeerUrlsList());
+            running.propose(
+                CommandKind.MEMBER,
+                MemberChangeCodec.encode(change),
+                Runnable::run,
+                new Completion(JoinService.this, member.id(), answer));
+          }
+
+          @Override
+          public void failed(Replica.Failure failure) {
+            undecided(answer, failure);
+          }
+        });
+  }
+
+  /** Whether a member was added for this node, or the node was admitted before. */
+  private boolean isAnnounced(Member joining) {
+    return cluster.get().members().stream()
+        .anyMatch(
+            m ->
+                m.incarnation() == 0
+                    ? !Collections.disjoint(m.peerUrls(), joining.peerUrls())
+                    : m.incarnation() == joining.incarnation());
+  }
+
+  private static void undecided(StreamObserver<JoinResponse> answer, Replica.Failure why) {
+    refuse(answer, Status.UNAVAILABLE, "the cluster did not decide: " + why);
   }
 
   /**
@@ -117,13 +160,14 @@ public final class JoinService {
             .findFirst();
   }
 
-  private static void admit(
+  private void admit(
       Member member, ClusterState cluster, boolean promote, StreamObserver<JoinResponse> answer) {
     answer.onNext(
         JoinResponse.newBuilder()
             .setClusterId(cluster.id())
             .setMemberId(member.id())
             .setPromote(promote)
+            .setOpen(!users.get().enabled())
             .addAllMembers(addresses(cluster.members()))
             .build());
     answer.onCompleted();
@@ -144,13 +188,14 @@ public final class JoinService {
   }
 
   /** Answers the request to join with the outcome of the proposal. */
-  private record Completion(long unannounced, StreamObserver<JoinResponse> answer)
+  private record Completion(
+      JoinService service, long unannounced, StreamObserver<JoinResponse> answer)
       implements Replica.Completion {
     @Override
     public void done(Outcome outcome) {
       switch (outcome) {
         case Outcome.MemberDone(var member, var cluster) ->
-            admit(member, cluster, member.id() == unannounced, answer);
+            service.admit(member, cluster, member.id() == unannounced, answer);
         case Outcome.Failed(var error) -> refuse(answer, error);
         default -> throw new IllegalStateException("not the outcome of a join: " + outcome);
       }
@@ -158,7 +203,7 @@ public final class JoinService {
 
     @Override
     public void failed(Replica.Failure failure) {
-      refuse(answer, Status.UNAVAILABLE, "the cluster did not decide: " + failure);
+      undecided(answer, failure);
     }
   }
 }

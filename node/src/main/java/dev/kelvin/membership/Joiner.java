@@ -4,6 +4,7 @@ import dev.kelvin.datadir.DiskFullException;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerChannels;
+import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.proto.peer.JoinRequest;
 import dev.kelvin.proto.peer.JoinResponse;
 import dev.kelvin.proto.peer.PeerGrpc;
@@ -37,7 +38,8 @@ public final class Joiner implements AutoCloseable {
   private final PeerChannels channels;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final Map<PeerAddress, String> lastSaid = new HashMap<>();
-  private volatile List<PeerAddress> members;
+  private List<PeerAddress> members;
+  private PeerCredentials credentials;
   private volatile String refusal = "";
 
   /**
@@ -49,6 +51,7 @@ public final class Joiner implements AutoCloseable {
    */
   public Joiner(
       List<PeerAddress> members,
+      PeerCredentials credentials,
       Supplier<JoinRequest> request,
       Consumer<JoinResponse> joined,
       Runnable removed,
@@ -57,11 +60,12 @@ public final class Joiner implements AutoCloseable {
     this.joined = joined;
     this.removed = removed;
     this.channels = channels;
-    members(members);
+    members(members, credentials);
   }
 
   /** Asks these members from now on. */
-  public void members(List<PeerAddress> others) {
+  public synchronized void members(List<PeerAddress> others, PeerCredentials shown) {
+    credentials = shown;
     members = others.stream().flatMap(member -> channels.ways(member).stream()).toList();
   }
 
@@ -90,8 +94,15 @@ public final class Joiner implements AutoCloseable {
 
   /** Asks one member after the other. Returns whether this node has joined. */
   private boolean askAll() throws InterruptedException {
-    for (var member : members) {
-      var response = ask(member);
+    List<PeerAddress> asked;
+    PeerCredentials shown;
+    // Credentials must reach only the addresses that came with them.
+    synchronized (this) {
+      asked = members;
+      shown = credentials;
+    }
+    for (var member : asked) {
+      var response = ask(member, shown);
       if (response != null) {
         return enter(member, response);
       }
@@ -111,10 +122,11 @@ public final class Joiner implements AutoCloseable {
     }
   }
 
-  private JoinResponse ask(PeerAddress member) throws InterruptedException {
+  private JoinResponse ask(PeerAddress member, PeerCredentials shown) throws InterruptedException {
     var channel = channels.to(member).build();
     try {
-      return PeerGrpc.newBlockingStub(channel)
+      return shown
+          .attachTo(PeerGrpc.newBlockingStub(channel))
           .withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS)
           .join(request.get());
     } catch (StatusRuntimeException e) {

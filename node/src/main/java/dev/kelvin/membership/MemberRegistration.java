@@ -5,7 +5,6 @@ import dev.kelvin.datadir.Identity;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.replica.Replica;
 import dev.kelvin.store.ClusterState;
-import dev.kelvin.store.CommandCodec;
 import dev.kelvin.store.CommandKind;
 import dev.kelvin.store.Member;
 import dev.kelvin.store.MemberChange;
@@ -26,8 +25,13 @@ import org.jboss.logging.Logger;
 public final class MemberRegistration {
   private static final Logger LOG = Logger.getLogger("kelvin.member");
 
-  /** The newest entry format that this build can apply. */
-  public static final int FORMAT = CommandCodec.CURRENT;
+  /**
+   * The newest entry format that this build can apply. Format 3 is format 2 with the cluster's
+   * secret, which builds of format 2 ignore.
+   */
+  public static final int FORMAT = 3;
+
+  private static final int SECRET_FORMAT = 3;
 
   /**
    * After a refusal, this member waits for this time before it announces itself again, because each
@@ -65,6 +69,12 @@ public final class MemberRegistration {
     this.replica = replica;
     this.changes = changes;
     this.shouldGiveWay = shouldGiveWay;
+  }
+
+  /** Whether all members that were started take the cluster's secret. */
+  public static boolean allShareSecret(ClusterState cluster) {
+    return cluster.members().stream()
+        .allMatch(m -> m.incarnation() == 0 || m.format() >= SECRET_FORMAT);
   }
 
   /** Whether the cluster has listed this member as it is, at some time since the start. */

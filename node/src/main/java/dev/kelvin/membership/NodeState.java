@@ -4,7 +4,7 @@ package dev.kelvin.membership;
 public enum NodeState {
   /** The node belongs to no cluster yet. It has no replica. */
   WAITING,
-  /** The node is a member and opens its data. It has no replica yet. */
+  /** The node is a member and opens its data, or waits until it knows the users. */
   STARTING,
   LEARNER,
   VOTER,
@@ -12,5 +12,8 @@ public enum NodeState {
    * The node is not a member any more. It may keep its replica until the other members know this.
    */
   REMOVED,
+
+  /** The node has found damage in its data, and waits to be replaced. It has no replica. */
+  DAMAGED,
   STOPPING
 }

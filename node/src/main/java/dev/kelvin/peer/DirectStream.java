@@ -5,6 +5,7 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import dev.kelvin.transport.GrpcFraming;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Connection;
@@ -42,6 +43,10 @@ final class DirectStream {
     this.context = context;
     this.connection = connection;
     this.stream = stream;
+  }
+
+  Channel channel() {
+    return context.channel();
   }
 
   /** From now on, short messages go to {@code direct}. The others still go to the call. */

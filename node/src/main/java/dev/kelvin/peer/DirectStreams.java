@@ -54,6 +54,11 @@ public final class DirectStreams extends Http2FrameListenerDecorator {
     return Optional.ofNullable(READING.get());
   }
 
+  /** Returns the connection of the message that grpc-java is passing to a call of a server. */
+  public static Optional<Channel> readingConnection() {
+    return reading().map(DirectStream::channel);
+  }
+
   @Override
   public int onDataRead(
       ChannelHandlerContext context, int id, ByteBuf data, int padding, boolean end)

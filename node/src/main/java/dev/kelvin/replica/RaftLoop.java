@@ -359,6 +359,7 @@ final class RaftLoop {
         } else {
           background.release(sent.to());
         }
+        meter.snapshotsSent.increment();
         events.snapshotSent(sent.to(), sent.snapshot(), sent.success());
       }
       case LoopMessage.SnapshotArrived snapshot -> snapshotArrived(snapshot);

@@ -10,6 +10,7 @@ public final class ReplicaMeter {
   final LongAdder readIndexesFailed = new LongAdder();
   final LongAdder slowReadIndexes = new LongAdder();
   final LongAdder lateHeartbeats = new LongAdder();
+  final LongAdder snapshotsSent = new LongAdder();
   private final IntSupplier pending;
 
   /**
@@ -50,5 +51,10 @@ public final class ReplicaMeter {
    */
   public long lateHeartbeats() {
     return lateHeartbeats.sum();
+  }
+
+  /** Snapshots that this node has sent to others, or tried to. */
+  public long snapshotsSent() {
+    return snapshotsSent.sum();
   }
 }

@@ -65,12 +65,12 @@ final class FirstStep {
   boolean take() {
     long incarnation = node.identity().incarnation();
     if (config.restoration().isPresent()) {
-      node.restorer().restore(Ids.random(), config.restoration().get());
+      node.restorer().restore(Ids.random(), config.restoration().get(), node.rootHash());
     } else if (config.bootstrap()) {
       long clusterId = Ids.random();
       whenThereIsSpace(
-          () -> node.found(clusterId),
-          () -> admin.bootstrap(clusterId, incarnation, Optional.empty()));
+          () -> node.found(clusterId, node.rootHash()),
+          () -> admin.bootstrap(clusterId, incarnation, Optional.empty(), ""));
     } else if (!config.initialMembers().isEmpty()) {
       LOG.infof(
           "found an empty disk; founding a cluster as soon as %s ask to join",
@@ -79,10 +79,10 @@ final class FirstStep {
     } else if (!config.join().isEmpty()) {
       LOG.infof("found an empty disk; asking to join at %s", config.join());
       whenThereIsSpace(
-          () -> node.ask(config.join()),
+          () -> node.ask(config.join(), node.credentials()),
           () -> {
             if (!node.joining()) {
-              admin.join(config.join(), incarnation);
+              admin.join(config.join(), incarnation, node.credentials());
             }
           });
     } else {

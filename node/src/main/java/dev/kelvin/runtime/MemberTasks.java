@@ -30,6 +30,10 @@ final class MemberTasks implements AutoCloseable {
   private final MemberSearch search;
   private final MemberRegistration registration;
   private final LowSpaceHandover spaceHandover;
+  private final SecretDistribution secret;
+  private final Scrubber scrubber;
+  final HashComparison hashes;
+  final UserGate gate;
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("kelvin-member").daemon().factory());
@@ -39,7 +43,13 @@ final class MemberTasks implements AutoCloseable {
       RaftGroup group,
       AdminClient others,
       Reconfiguration changes,
-      Runnable whenCaughtUp) {
+      UserGate gate,
+      Runnable whenCaughtUp,
+      Consumer<Throwable> fatal) {
+    this.gate = gate;
+    secret = new SecretDistribution(group);
+    hashes = new HashComparison(group.store(), node.memberId(), others);
+    scrubber = new Scrubber(group, hashes, fatal);
     this.node = node;
     this.others = others;
     var replica = group.replica();
@@ -63,6 +73,7 @@ final class MemberTasks implements AutoCloseable {
   }
 
   void start() {
+    scrubber.start(node.config.damage().checkInterval());
     PeriodicTask.start(
         timer, REGISTRATION_MILLIS, "The registration of this member", this::register);
     PeriodicTask.start(timer, SEARCH_MILLIS, "The search for members", this::searchIfCutOff);
@@ -86,6 +97,10 @@ final class MemberTasks implements AutoCloseable {
   private void register() {
     catchUp.check();
     registration.advance(caughtUpAgoMillis() >= 0);
+    secret.advance();
+    if (caughtUpAgoMillis() >= 0) {
+      gate.lock();
+    }
   }
 
   /** Only a read shows that messages reach the leader. Its heartbeats arrive from any address. */
@@ -106,5 +121,7 @@ final class MemberTasks implements AutoCloseable {
   @Override
   public void close() {
     timer.shutdownNow();
+    scrubber.close();
+    hashes.close();
   }
 }

@@ -1,6 +1,7 @@
 package dev.kelvin.runtime;
 
 import dev.kelvin.datadir.DataCheck;
+import dev.kelvin.datadir.DivergenceException;
 import dev.kelvin.log.CorruptLogException;
 import dev.kelvin.log.FatalLogException;
 import dev.kelvin.raft.LostEntriesException;
@@ -246,6 +247,7 @@ final class NodeLog {
               CorruptLogException _,
               UnknownFormatException _,
               LostEntriesException _,
+              DivergenceException _,
               NoSuchFileException _ ->
               LOG.fatalf("%s cannot go on: %s", self, cause.getMessage());
           default -> LOG.fatalf(cause, "%s cannot go on: %s", self, cause.getMessage());

@@ -1,5 +1,6 @@
 package dev.kelvin.runtime;
 
+import com.google.protobuf.ByteString;
 import dev.kelvin.admin.AdminClient;
 import dev.kelvin.admin.AdminService;
 import dev.kelvin.admin.ClusterRecovery;
@@ -8,21 +9,26 @@ import dev.kelvin.admin.LeaderAddresses;
 import dev.kelvin.admin.NodeAdmin;
 import dev.kelvin.admin.SnapshotRestorer;
 import dev.kelvin.admin.StatusReport;
+import dev.kelvin.auth.PasswordHasher;
 import dev.kelvin.config.NodeConfig;
+import dev.kelvin.datadir.DamageMark;
 import dev.kelvin.datadir.DataDirectory;
 import dev.kelvin.datadir.Identity;
 import dev.kelvin.datadir.Ids;
+import dev.kelvin.datadir.OwnerToken;
 import dev.kelvin.datadir.StartException;
 import dev.kelvin.datadir.Storage;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.group.RaftGroup;
 import dev.kelvin.membership.Joiner;
 import dev.kelvin.membership.MemberChanges;
+import dev.kelvin.membership.MemberRegistration;
 import dev.kelvin.membership.PeerAdmission;
 import dev.kelvin.membership.Reconfiguration;
 import dev.kelvin.peer.MessageDelivery;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerChannels;
+import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.peer.PeerMeters;
 import dev.kelvin.proto.peer.JoinResponse;
 import dev.kelvin.store.ClusterState;
@@ -60,7 +66,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
 
   private final AdminTasks tasks = new AdminTasks();
   private final PeerChannels channels = new PeerChannels(config.peerTls());
-  private final AdminClient others = new AdminClient(channels, loops);
+  private final AdminClient others = new AdminClient(channels, loops, this::memberCredentials);
   private final Reconfiguration changes = new Reconfiguration(this::running, others, tasks.timer);
   private final Invitations invitations = new Invitations(this::cluster, others, tasks.timer);
   private final LeaderAddresses leaders =
@@ -68,7 +74,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
   private final PeerMeters peerMeters = new PeerMeters();
   private final MessageDelivery delivery;
   private final SnapshotRestorer restorer;
-  private final NodeAdmin admin = new NodeAdmin(this, others);
+  private final NodeAdmin admin;
   private final PeerServer peerPort;
 
   private Runnable whenRemoved = () -> {};
@@ -82,11 +88,12 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
    * @param fatal called when the node cannot go on; must end the process
    * @throws StartException if the node cannot start, with a message for the person who started it
    */
-  public static NodeRuntime start(NodeConfig config, Consumer<Throwable> fatal) {
+  public static NodeRuntime start(
+      NodeConfig config, PasswordHasher passwords, Consumer<Throwable> fatal) {
     var directory = DataDirectory.open(config.dataDirectory());
     NodeRuntime node = null;
     try {
-      node = new NodeRuntime(config, directory, fatal);
+      node = new NodeRuntime(config, directory, passwords, fatal);
       node.begin();
       return node;
     } catch (RuntimeException e) {
@@ -99,10 +106,22 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
     }
   }
 
-  private NodeRuntime(NodeConfig config, DataDirectory directory, Consumer<Throwable> fatal) {
-    super(config, Phase.of(directory.identity()));
+  private NodeRuntime(
+      NodeConfig config,
+      DataDirectory directory,
+      PasswordHasher passwords,
+      Consumer<Throwable> fatal) {
+    super(config, Phase.of(directory.identity()), passwords);
+    this.admin = new NodeAdmin(this, others, passwords);
     this.directory = directory;
-    this.fatal = fatal;
+    this.fatal =
+        cause -> {
+          try {
+            DamageMark.note(directory, cause, config.damage().waitWhenDamaged());
+          } finally {
+            fatal.accept(cause);
+          }
+        };
     this.restorer = new SnapshotRestorer(this, directory, config.storage());
     this.nodeLog = new NodeLog(config.name(), this::cluster, this::memberId, this::clusterChanged);
     FirstStep.check(config, identity());
@@ -117,7 +136,14 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
         new MessageDelivery(new PeerAdmission(this::identity, this::cluster), this::replica);
     this.peerPort =
         new PeerServer(
-            config.listenPeer(), loops, delivery, this, service, peerMeters, config.peerTls());
+            config.listenPeer(),
+            loops,
+            delivery,
+            this,
+            service,
+            peerMeters,
+            config.peerTls(),
+            new PeerRights(this, passwords, OwnerToken.create(directory)));
   }
 
   private void begin() {
@@ -137,12 +163,29 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
       if (!config.join().isEmpty()) {
         LOG.info("this node is a member already, so it does not ask to join");
       }
-      if (identity.recovering() != 0) {
-        completeRecovery();
-      }
-      run(open(identity()));
+      restart();
     } else if (!new FirstStep(this, config, admin, others, channels, tasks).take()) {
       sayWaiting("found an empty disk");
+    }
+  }
+
+  private void restart() {
+    if (config.damage().checkInterval().isZero()) {
+      DamageMark.forgetChecksum(directory);
+    }
+    try {
+      if (identity().recovering() != 0) {
+        completeRecovery();
+      }
+      run(open(identity()), false);
+    } catch (StartException e) {
+      if (!e.isDamage() || !config.damage().waitWhenDamaged()) {
+        throw e;
+      }
+      // The remedy in the message is for nodes that nobody replaces.
+      var finding = e.getMessage().split("; |\\. Put", 2)[0];
+      LOG.errorf("%s; waiting to be replaced", finding);
+      phase = new Phase.Damaged(identity(), finding);
     }
   }
 
@@ -179,7 +222,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
   }
 
   @Override
-  public synchronized void found(long clusterId) {
+  public synchronized void found(long clusterId, Optional<String> rootHash) {
     if (!(phase instanceof Phase.Waiting)) {
       return;
     }
@@ -187,26 +230,27 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
     var self = founder();
     LOG.infof("founding cluster %016x as member %016x", clusterId, self.id());
     directory.clear(incarnation());
-    Storage.found(directory, config.storage(), clusterId, self);
+    Storage.found(directory, config.storage(), clusterId, self, rootHash);
     founded(clusterId, self);
   }
 
   @Override
   public synchronized void founded(long clusterId, Member self) {
     if (phase instanceof Phase.Waiting) {
-      enter(Identity.founder(incarnation(), clusterId, self.id()));
+      enter(Identity.founder(incarnation(), clusterId, self.id()), true);
     }
   }
 
   @Override
-  public synchronized void ask(List<PeerAddress> members) {
+  public synchronized void ask(List<PeerAddress> members, PeerCredentials credentials) {
     if (phase instanceof Phase.Waiting(var identity)) {
       Storage.makeRoom(directory, config.storage());
-      var joiner = new Joiner(members, this::joinRequest, this::joined, this::renew, channels);
+      var joiner =
+          new Joiner(members, credentials, this::joinRequest, this::joined, this::renew, channels);
       phase = new Phase.Joining(identity, joiner);
       joiner.start(this::die);
     } else if (phase instanceof Phase.Joining(_, var joiner)) {
-      joiner.members(members);
+      joiner.members(members, credentials);
     }
   }
 
@@ -234,6 +278,9 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
       if (!(phase instanceof Phase.Joining)) {
         return;
       }
+      long roomBytes =
+          directory.path().toFile().getUsableSpace() - config.storage().diskReserveBytes();
+      directory.deleteDamaged(response.getClusterId(), bytes -> bytes > roomBytes);
       // Other files may have filled the disk since this node began to ask.
       Storage.makeRoom(directory, config.storage());
       LOG.infof(
@@ -250,7 +297,8 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
               false,
               0,
               0,
-              seeds));
+              seeds),
+          response.getOpen());
     }
   }
 
@@ -258,10 +306,10 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
    * Makes this node a member. The identity is saved when the member's data is open. So after a
    * failure, the node still waits, and the next attempt begins anew.
    */
-  private void enter(Identity next) {
+  private void enter(Identity next, boolean knowsUsers) {
     var opened = open(next);
     become(next);
-    run(opened);
+    run(opened, knowsUsers);
   }
 
   private void become(Identity next) {
@@ -281,7 +329,10 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
         nodeLog.events(fatal));
   }
 
-  private synchronized void run(RaftGroup opened) {
+  /**
+   * @param knowsUsers as for {@link UserGate}
+   */
+  private synchronized void run(RaftGroup opened, boolean knowsUsers) {
     var identity = identity();
     LOG.infof(
         "log holds entries %d to %d, store has applied %d (revision %d)",
@@ -295,11 +346,30 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
       sayRemoved();
       return;
     }
-    var memberTasks = new MemberTasks(this, opened, others, changes, () -> caughtUp.complete(null));
+    var gate = new UserGate(opened, identity.memberId(), rootHash(), knowsUsers);
+    var memberTasks =
+        new MemberTasks(
+            this, opened, others, changes, gate, this::hasCaughtUp, nodeLog.events(fatal)::fatal);
     // The group's threads need this phase as soon as they start.
     phase = new Phase.Running(identity, opened, memberTasks);
     opened.start(identity);
     memberTasks.start();
+  }
+
+  private void hasCaughtUp() {
+    caughtUp.complete(null);
+    long cluster = clusterId();
+    tasks.offer(() -> directory.deleteDamaged(cluster, _ -> true));
+  }
+
+  /**
+   * The part of the key for tokens that no snapshot has; empty while a member would not know it.
+   */
+  public ByteString tokenSecret() {
+    return group()
+        .filter(group -> MemberRegistration.allShareSecret(group.store().cluster()))
+        .map(RaftGroup::secret)
+        .orElse(ByteString.EMPTY);
   }
 
   private void noStream(long member, Status why) {
@@ -367,12 +437,16 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
 
   @Override
   public synchronized void setAside() {
-    if (phase instanceof Phase.Removed(var identity)) {
+    if (phase instanceof Phase.Removed || phase instanceof Phase.Damaged) {
+      var identity = identity().asRemoved();
       if (!directory.identity().removed()) {
-        // The member was superseded. Half of its data must not pass for a member after a crash.
+        // Half of the data must not pass for a member after a crash.
         directory.save(identity);
       }
-      var aside = directory.setAside(identity);
+      var aside =
+          phase instanceof Phase.Damaged
+              ? directory.setDamagedAside(identity)
+              : directory.setAside(identity);
       phase = Phase.of(directory.identity());
       LOG.infof("set the removed member's data aside in %s", aside);
       sayWaiting("empty disk with incarnation %016x".formatted(incarnation()));
@@ -396,7 +470,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
     directory.save(next);
     stopMember(running, next);
     completeRecovery();
-    run(open(identity()));
+    run(open(identity()), false);
   }
 
   private void completeRecovery() {

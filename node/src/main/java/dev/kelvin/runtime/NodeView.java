@@ -2,32 +2,47 @@ package dev.kelvin.runtime;
 
 import dev.kelvin.admin.LeaderAddresses;
 import dev.kelvin.admin.ManagedNode;
+import dev.kelvin.auth.AuthState;
+import dev.kelvin.auth.PasswordHasher;
 import dev.kelvin.config.NodeConfig;
 import dev.kelvin.config.ReplicationSettings;
 import dev.kelvin.datadir.Identity;
 import dev.kelvin.datadir.Ids;
+import dev.kelvin.error.FileErrors;
 import dev.kelvin.group.RaftGroup;
 import dev.kelvin.membership.MemberRegistration;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.membership.Reconfiguration;
+import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.proto.peer.JoinRequest;
 import dev.kelvin.replica.RaftReplica;
 import dev.kelvin.store.ClusterState;
 import dev.kelvin.store.Member;
+import dev.kelvin.task.RepeatedWarning;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.jboss.logging.Logger;
 
 /**
  * Answers what the servers, the admin service and other nodes ask about this node. All answers
  * follow from its phase, which {@link NodeRuntime} changes.
  */
 abstract class NodeView implements Node, ManagedNode {
+  private static final Logger LOG = Logger.getLogger("kelvin.member");
+
   final NodeConfig config;
+  private final Optional<String> rootHash;
+  private final RepeatedWarning tokenWarning = new RepeatedWarning();
 
   /** After the start, only a thread that holds this object's lock writes the phase. */
   volatile Phase phase;
 
-  NodeView(NodeConfig config, Phase phase) {
+  NodeView(NodeConfig config, Phase phase, PasswordHasher passwords) {
+    rootHash =
+        Optional.of(config.guards().rootPassword())
+            .filter(text -> !text.isEmpty())
+            .map(passwords::hashNow);
     this.config = config;
     this.phase = phase;
   }
@@ -83,6 +98,47 @@ abstract class NodeView implements Node, ManagedNode {
         false,
         incarnation(),
         MemberRegistration.FORMAT);
+  }
+
+  @Override
+  public String damage() {
+    return visiblePhase() instanceof Phase.Damaged(_, var finding) ? finding : "";
+  }
+
+  @Override
+  public Optional<String> rootHash() {
+    return rootHash;
+  }
+
+  @Override
+  public PeerCredentials credentials() {
+    return rootHash.isEmpty()
+        ? peerToken()
+        : peerToken().and(PeerCredentials.password(AuthState.ROOT, config.guards().rootPassword()));
+  }
+
+  /** Reads the file each time, because it can be replaced. */
+  PeerCredentials peerToken() {
+    var file = config.guards().peerTokenFile();
+    try {
+      return file.isPresent() ? PeerCredentials.tokenIn(file.get()) : PeerCredentials.NONE;
+    } catch (IOException e) {
+      if (tokenWarning.due()) {
+        LOG.warnf(
+            "--peer-token-file: cannot read %s: %s", file.get(), FileErrors.reason(file.get(), e));
+      }
+      return PeerCredentials.NONE;
+    }
+  }
+
+  PeerCredentials memberCredentials() {
+    return group()
+        .map(group -> PeerCredentials.member(group.secret()))
+        .orElse(PeerCredentials.NONE);
+  }
+
+  AuthState users() {
+    return group().map(group -> group.store().auth()).orElse(AuthState.NONE);
   }
 
   JoinRequest joinRequest() {

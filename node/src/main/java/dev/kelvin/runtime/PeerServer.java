@@ -12,12 +12,15 @@ import dev.kelvin.peer.MessageDelivery;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerMeters;
 import dev.kelvin.peer.PeerService;
+import dev.kelvin.proto.peer.HashRequest;
+import dev.kelvin.proto.peer.HashResponse;
 import dev.kelvin.proto.peer.JoinRequest;
 import dev.kelvin.proto.peer.JoinResponse;
 import dev.kelvin.transport.BoundedServerChannel;
 import dev.kelvin.transport.FileDescriptors;
 import dev.kelvin.transport.PortTls;
 import io.grpc.Server;
+import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoopGroup;
@@ -50,12 +53,9 @@ final class PeerServer implements AutoCloseable {
       NodeView node,
       AdminService admin,
       PeerMeters meters,
-      PortTls tls) {
-    var joins =
-        new JoinService(
-            node::replica,
-            node::cluster,
-            () -> node.member().filter(member -> member.reader().auth().used()).isPresent());
+      PortTls tls,
+      PeerRights rights) {
+    var joins = new JoinService(node::replica, node::cluster, node::users);
     var leases =
         new LeasePeerService(
             () -> node.group().map(RaftGroup::leases).orElse(null), () -> node.cluster().id());
@@ -69,7 +69,18 @@ final class PeerServer implements AutoCloseable {
             meters) {
           @Override
           public void join(JoinRequest request, StreamObserver<JoinResponse> answer) {
-            joins.join(request, answer);
+            boolean vouched =
+                PeerGuard.VOUCHED.get() || rights.isInitialMember(request.getPeerUrlsList());
+            joins.join(request, () -> !vouched && rights.isLocked(), answer);
+          }
+
+          @Override
+          public void hash(HashRequest request, StreamObserver<HashResponse> answer) {
+            if (node.phase instanceof Phase.Running running) {
+              running.tasks().hashes.answer(request.getRevision(), answer);
+            } else {
+              answer.onError(Status.UNAVAILABLE.asException());
+            }
           }
         };
     var builder = NettyServerBuilder.forAddress(socketAddress(listen.getFirst()));
@@ -91,6 +102,7 @@ final class PeerServer implements AutoCloseable {
             .permitKeepAliveTime(1, TimeUnit.SECONDS)
             .permitKeepAliveWithoutCalls(true)
             .intercept(new CallOrigin())
+            .intercept(new PeerGuard(rights, loops))
             .addService(service)
             .addService(admin)
             .addService(leases)

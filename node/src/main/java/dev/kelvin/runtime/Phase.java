@@ -28,6 +28,7 @@ sealed interface Phase {
       case Waiting _, Joining _ -> NodeState.WAITING;
       case Starting _ -> NodeState.STARTING;
       case Running running -> running.memberState();
+      case Damaged _ -> NodeState.DAMAGED;
       case Removed _ -> NodeState.REMOVED;
       case Stopping _ -> NodeState.STOPPING;
     };
@@ -67,6 +68,9 @@ sealed interface Phase {
 
     /** Each request asks for this state. A loop costs less than {@code cluster.member(self)}. */
     private NodeState memberState() {
+      if (!tasks.gate.isOpen() && !group.removed(identity)) {
+        return NodeState.STARTING;
+      }
       var cluster = group.store().cluster();
       long self = identity.memberId();
       for (var known : cluster.members()) {
@@ -82,6 +86,9 @@ sealed interface Phase {
    * The cluster removed this member, or was recovered without it. Its data is still on the disk.
    */
   record Removed(Identity identity) implements Phase {}
+
+  /** The member's data is damaged. The node waits until it is told to set it aside. */
+  record Damaged(Identity identity, String finding) implements Phase {}
 
   /**
    * The node stops for good.

@@ -72,11 +72,11 @@ final class Checkpoints {
    *
    * @param original directory of the database. Errors name it, because the checkpoint is deleted.
    */
-  static void verify(Path file, String original) {
+  static void verify(Path file, String original, boolean direct) {
     if (!file.toString().endsWith(".sst")) {
       return;
     }
-    try (var options = new Options();
+    try (var options = new Options().setUseDirectReads(direct);
         var reader = new SstFileReader(options)) {
       reader.open(file.toString());
       reader.verifyChecksum();

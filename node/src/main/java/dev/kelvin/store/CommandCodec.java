@@ -119,6 +119,10 @@ public final class CommandCodec {
         UnsafeByteOperations.unsafeWrap(data, payload, data.length - payload));
   }
 
+  static boolean hasKind(byte[] data, CommandKind kind) {
+    return data.length >= HEADER && data[1] == kind.code();
+  }
+
   /** Returns a copy of the payload of an entry that this release has encoded. */
   public static byte[] payload(byte[] data) {
     return STANDARD.decode(data).payload().toByteArray();

@@ -1,6 +1,8 @@
 package dev.kelvin.store;
 
+import dev.kelvin.auth.RootPassword;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -39,16 +41,20 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
    * Each lease starts again with its full time to live.
    *
    * @param first creates the cluster with its first member
+   * @param rootHash if present, the cluster begins locked, with this password for root
    * @throws BadSnapshotFileException when the file is damaged or incomplete; the live database is
    *     unchanged
    * @throws NoSpaceException when the disk is full; the live database is unchanged
    */
   public SnapshotFile.Summary restore(
-      FileStoreDirectory directory, StoreConfig config, MemberChange.Found first) {
+      FileStoreDirectory directory,
+      StoreConfig config,
+      MemberChange.Found first,
+      Optional<String> rootHash) {
     var path = directory.fresh();
     try {
       var summary = SnapshotFile.extract(file, Path.of(path));
-      prepare(directory, path, config, summary.header(), first);
+      prepare(directory, path, config, summary.header(), first, rootHash);
       var old = directory.live();
       directory.adopt(path);
       directory.discard(old);
@@ -64,7 +70,8 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
       String path,
       StoreConfig config,
       SnapshotHeader header,
-      MemberChange.Found first) {
+      MemberChange.Found first,
+      Optional<String> rootHash) {
     Database database;
     try {
       database = Database.open(directory.env(), path, config, false);
@@ -91,7 +98,11 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
                         RowFormat.lease(lease.id()),
                         RowFormat.leaseValue(new Lease(lease.id(), lease.ttl(), 0, lease.own()))));
       }
-      batch.put(Meta.ROW, founded(meta, first).encode());
+      if (rootHash.isPresent()) {
+        var users = RootPassword.apply(AuthRow.decode(database.get(AuthRow.KEY)), rootHash.get());
+        batch.put(AuthRow.KEY, users.encode());
+      }
+      batch.put(Meta.ROW, founded(meta, first, meta.users() || rootHash.isPresent()).encode());
       database.write(batch);
       database.flush();
     } catch (RocksDBException e) {
@@ -110,7 +121,7 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
             file + " is damaged: its database cannot be opened: " + e.getMessage(), e);
   }
 
-  private Meta founded(Meta meta, MemberChange.Found first) {
+  private Meta founded(Meta meta, MemberChange.Found first, boolean users) {
     var bumped = RevisionBump.bumped(meta, bump);
     return new Meta(
         FOUNDED,
@@ -118,6 +129,6 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
         bumped.compact(),
         Members.apply(ClusterState.EMPTY, first).cluster(),
         true,
-        meta.users());
+        users);
   }
 }

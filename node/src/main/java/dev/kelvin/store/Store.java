@@ -1,5 +1,6 @@
 package dev.kelvin.store;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import dev.kelvin.auth.AuthState;
 import dev.kelvin.auth.KeyRanges;
@@ -8,6 +9,7 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.raft.Entry;
+import dev.kelvin.raft.EntrySource;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,6 +36,8 @@ public final class Store implements StateMachine, Reader {
   private final RemovalWaiters removals = new RemovalWaiters();
   private volatile ChangeListener changeListener = ChangeListener.NOBODY;
   private volatile LeaseListener leaseListener = LeaseListener.NOBODY;
+  private volatile Consumer<ByteString> secretListener = _ -> {};
+  private volatile LoggedUsers loggedUsers;
   private final Exports exports = new Exports(this, this::verify);
 
   private Store(StoreDirectory directory, StoreConfig config) {
@@ -87,6 +91,12 @@ public final class Store implements StateMachine, Reader {
 
   @Override
   public void apply(List<Entry> entries, Listener listener) {
+    for (var entry : entries) {
+      AuthEntry.of(entry)
+          .map(auth -> auth.command().getClusterSecret())
+          .filter(secret -> !secret.isEmpty())
+          .ifPresent(secretListener);
+    }
     use(
         state -> {
           state.apply(entries, listener, changeListener, leaseListener);
@@ -212,6 +222,19 @@ public final class Store implements StateMachine, Reader {
     leaseListener = listener;
   }
 
+  /**
+   * Sets who keeps the cluster's secret, which must be in no snapshot. Call this before anything is
+   * applied.
+   */
+  public void listenForSecret(Consumer<ByteString> listener) {
+    secretListener = listener;
+  }
+
+  /** Has {@link #auth} include the {@link LoggedUsers}. Call this before anything is applied. */
+  public void anticipateUsers(EntrySource log) {
+    loggedUsers = LoggedUsers.find(log, applied(), live.auth()).orElse(null);
+  }
+
   @Override
   public Lease lease(long id) {
     return live.lease(id);
@@ -234,7 +257,8 @@ public final class Store implements StateMachine, Reader {
 
   @Override
   public AuthState auth() {
-    return live.auth();
+    var logged = loggedUsers;
+    return logged != null && logged.isAheadOf(applied()) ? logged.users() : live.auth();
   }
 
   @Override
@@ -372,9 +396,31 @@ public final class Store implements StateMachine, Reader {
    */
   public void verify(Path file) {
     try {
-      Checkpoints.verify(file, live.database().path());
+      Checkpoints.verify(file, live.database().path(), false);
     } catch (StoreException e) {
       throw failIfDamaged(e);
+    }
+  }
+
+  /** Returns the table files of the database. Any of them can be deleted at any time. */
+  public List<Path> tableFiles() {
+    return use(
+        state ->
+            state.database().db().getLiveFilesMetaData().stream()
+                .map(file -> Path.of(file.path(), file.fileName()))
+                .toList());
+  }
+
+  /** As {@link #verify}, but past the system's cache, which can hide what the disk holds. */
+  public void verifyOnDisk(Path file) {
+    try {
+      Checkpoints.verify(file, live.database().path(), true);
+    } catch (StoreException e) {
+      if (e.isDamage()) {
+        throw failIfDamaged(e);
+      }
+      // Not every file system has direct reads.
+      verify(file);
     }
   }
 

@@ -20,6 +20,9 @@ public final class StoreException extends RuntimeException {
       Pattern.compile(
           "Column families not opened: .*|Corrupt or unsupported format_version [0-9]{1,2} .*");
 
+  /** A sector that the disk cannot read. */
+  private static final Pattern UNREADABLE = Pattern.compile("While pread .*Input/output error");
+
   /**
    * Returns the exception for a database that cannot be opened. A database of a later version is
    * not reported as damaged.
@@ -37,7 +40,8 @@ public final class StoreException extends RuntimeException {
 
   private static boolean isDamage(RocksDBException cause) {
     var status = cause.getStatus();
-    return status != null && status.getCode() == Status.Code.Corruption;
+    return status != null && status.getCode() == Status.Code.Corruption
+        || UNREADABLE.matcher(String.valueOf(cause.getMessage())).find();
   }
 
   private static String text(RocksDBException cause) {

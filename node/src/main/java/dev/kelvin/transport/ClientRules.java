@@ -12,13 +12,17 @@ import java.util.Optional;
  * @param commonNames a client's certificate needs one of these; empty for any
  * @param hostnames a client's certificate needs one of these; empty for any
  * @param sameAddress whether a client must connect from an address for which its certificate is
+ * @param namesUsers whether the common name of a certificate is a user
+ * @param applicationCa for the peer port, the file with the CAs of the ports for clients
  */
 public record ClientRules(
     Optional<Path> trustedCa,
     Optional<Path> revocations,
     List<String> commonNames,
     List<String> hostnames,
-    boolean sameAddress) {
+    boolean sameAddress,
+    boolean namesUsers,
+    Optional<Path> applicationCa) {
   public ClientRules {
     commonNames = List.copyOf(commonNames);
     hostnames = List.copyOf(hostnames);

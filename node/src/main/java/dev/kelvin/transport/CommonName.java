@@ -30,6 +30,11 @@ public final class CommonName {
     return name;
   }
 
+  /** Makes {@link #of(Channel)} return no name. */
+  static void ignore(Channel connection) {
+    connection.attr(OF_CLIENT).set("");
+  }
+
   private static String of(SslHandler tls) {
     try {
       return of((X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);

@@ -1,12 +1,23 @@
 package dev.kelvin.transport;
 
+import dev.kelvin.tls.CertificateNames;
+import dev.kelvin.tls.Trust;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+import java.io.IOException;
 import java.net.SocketAddress;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
  * The TLS of a port, or of several ports with the same certificates. A port without TLS has an
@@ -65,6 +76,60 @@ public final class PortTls implements AutoCloseable {
     return isOn() && settings.clients().trustedCa().isPresent();
   }
 
+  /** Returns the certificate that a port has accepted from a client; empty for none. */
+  public static List<X509Certificate> clientCertificate(Channel connection) {
+    var tls = connection.pipeline().get(SslHandler.class);
+    try {
+      return tls == null
+          ? List.of()
+          : Stream.of(tls.engine().getSession().getPeerCertificates())
+              .map(X509Certificate.class::cast)
+              .toList();
+    } catch (SSLPeerUnverifiedException e) {
+      return List.of();
+    }
+  }
+
+  /**
+   * Whether a certificate that this peer port has accepted is a node's. One that could be an
+   * application's must be for the host of a member. Reads a file.
+   */
+  public boolean isOfNode(List<X509Certificate> chain, List<String> memberHosts) {
+    var rules = settings.clients();
+    if (!rules.commonNames().isEmpty()
+        || !rules.hostnames().isEmpty()
+        || rules.applicationCa().isEmpty()) {
+      return true;
+    }
+    try {
+      var names = CertificateNames.of(chain.getFirst());
+      return memberHosts.stream()
+              .anyMatch(
+                  host -> names.stream().anyMatch(name -> CertificateNames.matches(name, host)))
+          || !isTrusted(chain, rules.applicationCa());
+    } catch (IOException | CertificateException e) {
+      return false;
+    }
+  }
+
+  private static boolean isTrusted(List<X509Certificate> chain, Optional<Path> authorities)
+      throws IOException {
+    var trust = Trust.in(authorities);
+    try {
+      trust.checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
+      return true;
+    } catch (CertificateException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Whether this peer port accepts certificates of applications, as their CA has signed the node's.
+   */
+  public boolean admitsApplications() {
+    return checksClients() && !isOfNode(files.contexts().shown().chain(), List.of());
+  }
+
   /** The time at which the first certificate expires; empty without TLS. */
   public Optional<Instant> end() {
     return isOn() ? Optional.of(files.contexts().end()) : Optional.empty();
@@ -90,7 +155,8 @@ public final class PortTls implements AutoCloseable {
    */
   public Optional<ChannelHandler> httpEntry() {
     return isOn()
-        ? Optional.of(new TlsEntry(files.contexts().http(), true, null, handshakes, mistakes))
+        ? Optional.of(
+            new TlsEntry(files.contexts().http(), _ -> true, false, null, handshakes, mistakes))
         : Optional.empty();
   }
 
@@ -105,7 +171,8 @@ public final class PortTls implements AutoCloseable {
   }
 
   private ChannelHandler entry(SslContext tls, ChannelHandler next) {
-    return new TlsEntry(tls, settings.optional(), next, handshakes, mistakes);
+    return new TlsEntry(
+        tls, settings::isOptionalAt, settings.clients().namesUsers(), next, handshakes, mistakes);
   }
 
   /** The context for connections to other nodes. Must not be called without TLS. */

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /**
  * Stands before all other handlers of a connection until it is clear whether the client speaks TLS.
@@ -34,7 +35,8 @@ final class TlsEntry extends ChannelInboundHandlerAdapter {
   private static final int MAX_GREETING_BYTES = 64 << 10;
 
   private final SslContext tls;
-  private final boolean optional;
+  private final Predicate<SocketAddress> optional;
+  private final boolean namesUsers;
   private final ChannelHandler next;
   private final Executor handshakes;
   private final BiConsumer<SocketAddress, String> mistakes;
@@ -43,7 +45,7 @@ final class TlsEntry extends ChannelInboundHandlerAdapter {
   private final List<Object> events = new ArrayList<>(1);
 
   /**
-   * @param optional whether clients may do without TLS
+   * @param optional whether clients may do without TLS at an address of the node
    * @param next the handler that takes this one's place when the client is admitted; null if all
    *     others are there already
    * @param handshakes from {@link HandshakeSteps#threads}
@@ -51,12 +53,14 @@ final class TlsEntry extends ChannelInboundHandlerAdapter {
    */
   TlsEntry(
       SslContext tls,
-      boolean optional,
+      Predicate<SocketAddress> optional,
+      boolean namesUsers,
       ChannelHandler next,
       Executor handshakes,
       BiConsumer<SocketAddress, String> mistakes) {
     this.tls = tls;
     this.optional = optional;
+    this.namesUsers = namesUsers;
     this.next = next;
     this.handshakes = handshakes;
     this.mistakes = mistakes;
@@ -64,7 +68,10 @@ final class TlsEntry extends ChannelInboundHandlerAdapter {
 
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
-    if (!optional) {
+    if (!namesUsers) {
+      CommonName.ignore(context.channel());
+    }
+    if (!optional.test(context.channel().localAddress())) {
       decrypt(context);
     }
   }

@@ -1,5 +1,7 @@
 package dev.kelvin.transport;
 
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +16,7 @@ import java.util.stream.Stream;
  * @param protocols the versions of TLS, with Java's names
  * @param cipherSuites empty for the standard ones
  * @param optional whether the port also takes connections without TLS
+ * @param plain addresses at which it does so in any case, because their URLs have {@code http://}
  */
 public record TlsSettings(
     CredentialFiles own,
@@ -22,10 +25,16 @@ public record TlsSettings(
     ClientRules clients,
     List<String> protocols,
     List<String> cipherSuites,
-    boolean optional) {
+    boolean optional,
+    List<InetSocketAddress> plain) {
   public TlsSettings {
     protocols = List.copyOf(protocols);
     cipherSuites = List.copyOf(cipherSuites);
+  }
+
+  /** Whether a connection to this address of the node may do without TLS. */
+  boolean isOptionalAt(SocketAddress local) {
+    return optional || ListenAddress.covers(plain, local);
   }
 
   List<Path> files() {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerChannels;
+import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.proto.care.CareGrpc;
 import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.care.StatusResponse;
@@ -39,7 +40,8 @@ class AdminClientTest {
     try {
       var answers = new LinkedBlockingQueue<Optional<StatusResponse>>();
       var address = new PeerAddress("127.0.0.1", server.getPort());
-      var client = new AdminClient(new PeerChannels(PortTls.NONE), loops);
+      var client =
+          new AdminClient(new PeerChannels(PortTls.NONE), loops, () -> PeerCredentials.NONE);
       client.status(address, answers::add);
       assertEquals(Optional.empty(), answers.poll(10, TimeUnit.SECONDS));
     } finally {

@@ -25,6 +25,7 @@ import dev.kelvin.store.Outcome;
 import dev.kelvin.store.StateMachine;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,7 +64,7 @@ class ClusterRecoveryTest {
   private static Identity found(DataDirectory directory, StorageSettings storage) {
     var first = founder(directory);
     directory.clear(first.incarnation());
-    Storage.found(directory, storage, OLD, first);
+    Storage.found(directory, storage, OLD, first, Optional.empty());
     return Identity.founder(first.incarnation(), OLD, MEMBER).recoveringTo(NEW, 0);
   }
 

@@ -10,7 +10,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class FoundingTest {
-  private static final Set<State> MEMBER = EnumSet.of(State.STARTING, State.LEARNER, State.VOTER);
+  private static final Set<State> MEMBER =
+      EnumSet.of(State.STARTING, State.LEARNER, State.VOTER, State.DAMAGED);
 
   /** Whatever two other nodes answer, or if they are silent. */
   @Test

@@ -214,7 +214,8 @@ class AccessTest {
     var secret = Files.writeString(dir.resolve("secret"), "s".repeat(32));
     var ttl = Duration.ofMinutes(5);
     var jwt = new JwtSettings("HS256", null, secret, ttl);
-    try (var authenticator = new Authenticator(new LoginSettings(jwt, ttl, 4))) {
+    try (var authenticator =
+        new Authenticator(new LoginSettings(jwt, ttl, 4), () -> ByteString.EMPTY)) {
       var latest = Users.after(auth, Users.changePassword("ann", "new hash"));
       var token = new Received<String>();
       authenticator.token(

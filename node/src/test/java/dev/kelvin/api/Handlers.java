@@ -1,5 +1,6 @@
 package dev.kelvin.api;
 
+import com.google.protobuf.ByteString;
 import dev.kelvin.login.Authenticator;
 import dev.kelvin.login.LoginSettings;
 import dev.kelvin.runtime.Node;
@@ -16,7 +17,8 @@ public final class Handlers {
 
   private static Authenticator authenticator() {
     try {
-      return new Authenticator(new LoginSettings(null, Duration.ofMinutes(5), 4));
+      return new Authenticator(
+          new LoginSettings(null, Duration.ofMinutes(5), 4), () -> ByteString.EMPTY);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

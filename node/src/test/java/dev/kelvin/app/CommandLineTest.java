@@ -209,8 +209,11 @@ class CommandLineTest {
     return Stream.concat(others.stream(), Arrays.stream(args)).toArray(String[]::new);
   }
 
-  private static String sample(ServerOption setting) {
+  private String sample(ServerOption setting) throws Exception {
     return switch (setting) {
+      case CLIENT_CERT_AUTH -> "false";
+      case ROOT_PASSWORD_FILE ->
+          Files.writeString(directory.resolve("password"), "secret").toString();
       case JOIN -> "a:1,b:2";
       case INITIAL_CLUSTER -> "kelvin=http://example.com:1";
       case LISTEN_CACHE, LISTEN_JSON -> "127.0.0.1:1";

@@ -277,7 +277,7 @@ class EtcdCommandTest {
             + " default=URL",
         "--initial-cluster-state=old | --initial-cluster-state: must be new or existing",
         "--log-format=xml | --log-format: must be json or console",
-        "--listen-metrics-urls=http://a:1,http://b:1 | --listen-metrics-urls: must be one URL",
+        "--corrupt-check-time=5ms | --corrupt-check-time: must be 0, or at least 1s",
         "--max-request-bytes=99999999 | --max-request-bytes: must be from 1KiB to 15MiB"
       })
   void whatCannotBeHadIsRefusedInOneLine(String flag, String message) {
@@ -333,7 +333,7 @@ class EtcdCommandTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "--listen-client-urls=https://a:1,http://b:1",
+        "--listen-client-urls=http://a:1,http://b:1",
         "--advertise-client-urls=http://a:1",
         "--listen-peer-urls=http://a:1",
         "--initial-advertise-peer-urls=http://a:1",
@@ -360,11 +360,11 @@ class EtcdCommandTest {
   }
 
   @Test
-  void twoAddressesForHttpAreOneTooMany() {
-    assertRefused(
-        "--listen-client-http-urls and --listen-metrics-urls differ",
-        "--listen-client-http-urls=http://a:1",
-        "--listen-metrics-urls=http://a:2");
+  void urlsForMetricsStayApartFromThoseForKeys() {
+    var addresses =
+        options("--listen-client-http-urls=http://a:1,http://b:1 --listen-metrics-urls=http://a:2")
+            .listenAddresses();
+    assertEquals("[a:1, b:1] [a:2]", addresses.allHttp() + " " + addresses.metrics());
   }
 
   @ParameterizedTest

@@ -27,7 +27,9 @@ class NodeConfigTest {
         new StorageSettings(4 << 20, 8 << 20, 8 << 20, 1 << 20),
         AutoCompaction.OFF,
         Optional.empty(),
-        PortTls.NONE);
+        PortTls.NONE,
+        new GuardSettings("", false, Optional.empty()),
+        new DamageSettings(Duration.ZERO, false));
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import dev.kelvin.auth.AuthState;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.auth.Users;
@@ -24,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 class AuthenticatorTest {
   private static final LoginSettings QUICK = new LoginSettings(null, Duration.ofMinutes(5), 4);
 
-  private final Authenticator node = new Authenticator(QUICK);
-  private final Authenticator other = new Authenticator(QUICK);
+  private final Authenticator node = new Authenticator(QUICK, () -> ByteString.EMPTY);
+  private final Authenticator other = new Authenticator(QUICK, () -> ByteString.EMPTY);
   private volatile AuthState state;
 
   AuthenticatorTest() throws Exception {
@@ -100,7 +101,8 @@ class AuthenticatorTest {
   void aJwtIsOutdatedIfThePasswordHasChangedSinceItsCheck(@TempDir Path dir) throws Exception {
     var secret = Files.writeString(dir.resolve("secret"), "s".repeat(32));
     var jwt = new JwtSettings("HS256", null, secret, Duration.ofMinutes(5));
-    try (var signer = new Authenticator(new LoginSettings(jwt, jwt.ttl(), 4))) {
+    try (var signer =
+        new Authenticator(new LoginSettings(jwt, jwt.ttl(), 4), () -> ByteString.EMPTY)) {
       var user = (Caller.LoggedIn) result("root", "secret");
       state = Users.after(state, Users.addRole("numbers"));
       assertEquals(root(), holderOfNewToken(signer, user));

@@ -22,7 +22,7 @@ class SimpleTokensTest {
   private final String token = issue("ann", "hash of ann");
 
   private SimpleTokens tokens() {
-    return new SimpleTokens(Duration.ofMillis(TTL_MILLIS), clock::get);
+    return new SimpleTokens(Duration.ofMillis(TTL_MILLIS), clock::get, () -> ByteString.EMPTY);
   }
 
   private String issue(String user, String hash) {

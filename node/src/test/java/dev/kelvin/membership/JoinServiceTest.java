@@ -21,9 +21,10 @@ class JoinServiceTest {
 
   private JoinResponse join(String peerUrl) {
     var response = new CompletableFuture<JoinResponse>();
-    new JoinService(() -> node.replica, node::cluster, () -> node.store.auth.used())
+    new JoinService(() -> node.replica, node::cluster, () -> node.store.auth)
         .join(
             JoinRequest.newBuilder().setIncarnation(2).addPeerUrls(peerUrl).build(),
+            () -> false,
             new StreamObserver<>() {
               @Override
               public void onNext(JoinResponse value) {

@@ -10,8 +10,10 @@ import dev.kelvin.proto.etcdserverpb.CompactionRequest;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.kelvin.proto.etcdserverpb.MemberUpdateRequest;
 import dev.kelvin.proto.etcdserverpb.MoveLeaderRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
  * release from its commit, which takes a while, so {@code make compatibility} runs it.
  */
 class RollingUpgrade {
-  private static final String RELEASE = System.getProperty("kelvin.upgrade.from", "577604eb");
+  private static final String LAST = "577604eb";
+  private static final String RELEASE = System.getProperty("kelvin.upgrade.from", LAST);
   private static final String LEASED = "leased";
   private static final String[] SMALL_LOG = {
     "--log-segment-size", "1MiB", "--log-retention-size", "2MiB"
@@ -41,14 +44,18 @@ class RollingUpgrade {
 
   @BeforeAll
   static void build() throws Exception {
+    released = launcher(RELEASE);
+  }
+
+  private static Path launcher(String commit) throws Exception {
     var builds = NodeProcess.KELVIN.resolveSibling("released").toString();
     var build =
-        NodeProcess.command(List.of(builds, RELEASE))
+        NodeProcess.command(List.of(builds, commit))
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     var checkout = new String(build.getInputStream().readAllBytes()).strip();
-    assertEquals(0, build.waitFor(), RELEASE + " cannot be built; it said why");
-    released = Path.of(checkout, "bin", "kelvin");
+    assertEquals(0, build.waitFor(), commit + " cannot be built; it said why");
+    return Path.of(checkout, "bin", "kelvin");
   }
 
   @Test
@@ -127,6 +134,42 @@ class RollingUpgrade {
       leader.maintenance().moveLeader(MoveLeaderRequest.newBuilder().setTargetID(id).build());
       upgraded.await("it leads", Duration.ofSeconds(10), upgraded::leads);
       catchUpBySnapshot(cluster, leader, released);
+    }
+  }
+
+  @Test
+  void aLockedClusterTakesTokensAndForwardedChangesAtEveryStep() throws Exception {
+    var withUsers = launcher(LAST);
+    try (var cluster = LocalCluster.start(withUsers, dir)) {
+      var first = KelvinCommand.of(cluster.nodes.getFirst());
+      first.ok("user", "add", "root:secret");
+      first.ok("auth", "enable");
+      for (var build : List.of(NodeProcess.KELVIN, withUsers)) {
+        for (var node : cluster.nodes) {
+          node.stop();
+          node.runs(build).start().awaitReady();
+          node.await(
+              "a token that all members take",
+              Duration.ofSeconds(20),
+              () -> allTakeTheTokenOf(node, cluster));
+        }
+      }
+    }
+  }
+
+  private static boolean allTakeTheTokenOf(NodeProcess node, LocalCluster cluster) {
+    try {
+      var token = Logins.token(node, "root", "secret");
+      long id = Logins.with(token, node.kv()).range(Kv.range("k")).getHeader().getMemberId();
+      var update =
+          MemberUpdateRequest.newBuilder()
+              .setID(id)
+              .addPeerURLs("http://" + node.peerAddress())
+              .build();
+      cluster.nodes.forEach(other -> Logins.with(token, other.members()).memberUpdate(update));
+      return true;
+    } catch (StatusRuntimeException e) {
+      return false;
     }
   }
 

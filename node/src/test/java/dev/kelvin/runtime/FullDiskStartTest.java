@@ -8,10 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.admin.NodeAdmin;
+import dev.kelvin.api.Handlers;
 import dev.kelvin.datadir.DiskFullException;
 import dev.kelvin.datadir.StartException;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.peer.PeerAddress;
+import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.process.Tmpfs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -60,16 +62,18 @@ class FullDiskStartTest {
   void theAdminServiceRefusesAndCanBeAskedAgain() throws Exception {
     disk.fill(LITTLE);
     try (var node = start(false)) {
-      var admin = new NodeAdmin(node, null);
-      Executable bootstrap = () -> admin.bootstrap(CLUSTER, node.incarnation(), Optional.empty());
-      Executable join = () -> admin.join(List.of(new PeerAddress("127.0.0.1", 1)), 0);
+      var admin = new NodeAdmin(node, null, Handlers.AUTHENTICATOR);
+      Executable bootstrap =
+          () -> admin.bootstrap(CLUSTER, node.incarnation(), Optional.empty(), "");
+      Executable join =
+          () -> admin.join(List.of(new PeerAddress("127.0.0.1", 1)), 0, PeerCredentials.NONE);
       for (var call : List.of(bootstrap, join)) {
         var refusal = assertThrows(DiskFullException.class, call).getMessage();
         assertTrue(refusal.contains(dir + " has "), refusal);
       }
       assertEquals(NodeState.WAITING, node.state());
       disk.free();
-      admin.bootstrap(CLUSTER, node.incarnation(), Optional.empty());
+      admin.bootstrap(CLUSTER, node.incarnation(), Optional.empty(), "");
       assertEquals(CLUSTER, node.clusterId());
     }
   }
@@ -135,7 +139,8 @@ class FullDiskStartTest {
               return null;
             });
     try (var node = start(false)) {
-      new NodeAdmin(node, null).join(List.of(member), 0);
+      new NodeAdmin(node, null, Handlers.AUTHENTICATOR)
+          .join(List.of(member), 0, PeerCredentials.NONE);
       awaitCluster(node);
       assertEquals(CLUSTER, node.clusterId());
       assertEquals(2, requests.get());

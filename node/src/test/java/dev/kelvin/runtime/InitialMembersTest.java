@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kelvin.checker.process.FreePorts;
 import dev.kelvin.config.AdvertisedAddresses;
+import dev.kelvin.config.DamageSettings;
+import dev.kelvin.config.GuardSettings;
 import dev.kelvin.config.NodeConfig;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.peer.PeerAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -56,7 +59,9 @@ class InitialMembersTest {
             valid.storage(),
             valid.autoCompaction(),
             Optional.empty(),
-            valid.peerTls()));
+            valid.peerTls(),
+            new GuardSettings("", false, Optional.empty()),
+            new DamageSettings(Duration.ZERO, false)));
   }
 
   @Test

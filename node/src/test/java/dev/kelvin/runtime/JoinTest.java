@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.kelvin.admin.NodeAdmin;
+import dev.kelvin.api.Handlers;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.peer.PeerCredentials;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -34,7 +36,8 @@ class JoinTest {
                 incarnations.add(incarnation);
                 return incarnation == removed ? ApiError.MEMBER_EXISTS : null;
               });
-      new NodeAdmin(node, null).join(List.of(member), removed);
+      new NodeAdmin(node, null, Handlers.AUTHENTICATOR)
+          .join(List.of(member), removed, PeerCredentials.NONE);
       awaitCluster(node);
       assertNotEquals(removed, node.incarnation());
       assertEquals(List.of(removed, node.incarnation()), List.copyOf(incarnations));
@@ -46,9 +49,9 @@ class JoinTest {
     var wrong = nodes.member(_ -> ApiError.TOO_MANY_LEARNERS);
     var right = nodes.member(_ -> null);
     try (var node = nodes.start(parent.resolve("n1"), false)) {
-      var admin = new NodeAdmin(node, null);
-      admin.join(List.of(wrong), 0);
-      admin.join(List.of(right), 0);
+      var admin = new NodeAdmin(node, null, Handlers.AUTHENTICATOR);
+      admin.join(List.of(wrong), 0, PeerCredentials.NONE);
+      admin.join(List.of(right), 0, PeerCredentials.NONE);
       awaitCluster(node);
     }
   }

@@ -3,6 +3,9 @@ package dev.kelvin.runtime;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kelvin.api.Handlers;
+import dev.kelvin.config.DamageSettings;
+import dev.kelvin.config.GuardSettings;
 import dev.kelvin.config.NodeConfig;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.peer.PeerAddress;
@@ -16,6 +19,7 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,11 +55,13 @@ final class LocalNodes implements AutoCloseable {
             valid.storage(),
             valid.autoCompaction(),
             Optional.empty(),
-            valid.peerTls()));
+            valid.peerTls(),
+            new GuardSettings("", false, Optional.empty()),
+            new DamageSettings(Duration.ZERO, false)));
   }
 
   NodeRuntime start(NodeConfig config) {
-    return NodeRuntime.start(config, fatal::add);
+    return NodeRuntime.start(config, Handlers.AUTHENTICATOR, fatal::add);
   }
 
   /**

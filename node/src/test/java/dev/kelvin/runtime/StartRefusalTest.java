@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import dev.kelvin.compaction.AutoCompaction;
 import dev.kelvin.config.AdvertisedAddresses;
+import dev.kelvin.config.DamageSettings;
+import dev.kelvin.config.GuardSettings;
 import dev.kelvin.config.NodeConfig;
 import dev.kelvin.config.ReplicationSettings;
 import dev.kelvin.config.StorageSettings;
@@ -89,7 +91,9 @@ public class StartRefusalTest {
         new StorageSettings(1 << 20, 8 << 20, 8 << 20, 1 << 20),
         AutoCompaction.OFF,
         Optional.empty(),
-        PortTls.NONE);
+        PortTls.NONE,
+        new GuardSettings("", false, Optional.empty()),
+        new DamageSettings(Duration.ZERO, false));
   }
 
   private static void found(Path dir, long cluster, long member) {
@@ -98,7 +102,7 @@ public class StartRefusalTest {
       long incarnation = directory.identity().incarnation();
       directory.clear(incarnation);
       var first = new Member(member, "n1", List.of(), List.of(), false, incarnation, 1);
-      Storage.found(directory, storage, cluster, first);
+      Storage.found(directory, storage, cluster, first, Optional.empty());
       try (var log = Storage.openLog(new FileDisk(directory.raft()), storage);
           var store = Storage.openStore(FileStoreDirectory.open(directory.store()), storage)) {
         for (long i = 2; i < 10; i++) {

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -211,7 +212,7 @@ class SnapshotFileTest {
       file = file("s.db", snapshot(store));
     }
     var directory = FileStoreDirectory.open(dir.resolve("new"));
-    new Restoration(file, 0, false).restore(directory, CONFIG, FIRST);
+    new Restoration(file, 0, false).restore(directory, CONFIG, FIRST, Optional.empty());
     try (var store = Store.open(directory, CONFIG)) {
       assertEquals(2, left("new").size(), left("new").toString());
       assertEquals(Restoration.FOUNDED, store.applied());
@@ -240,7 +241,7 @@ class SnapshotFileTest {
       file = file("s.db", snapshot(store));
     }
     var directory = FileStoreDirectory.open(dir.resolve("new"));
-    new Restoration(file, 1_000_000, true).restore(directory, CONFIG, FIRST);
+    new Restoration(file, 1_000_000, true).restore(directory, CONFIG, FIRST, Optional.empty());
     try (var store = Store.open(directory, CONFIG)) {
       long now = revision + 1_000_000;
       assertEquals(now, store.revision());
@@ -276,7 +277,9 @@ class SnapshotFileTest {
     content[content.length / 2] ^= 1;
     var damaged = new Restoration(file("s.db", content), 0, false);
     var directory = FileStoreDirectory.open(dir.resolve("new"));
-    assertThrows(BadSnapshotFileException.class, () -> damaged.restore(directory, CONFIG, FIRST));
+    assertThrows(
+        BadSnapshotFileException.class,
+        () -> damaged.restore(directory, CONFIG, FIRST, Optional.empty()));
     assertEquals(Set.of("live", "1"), left("new"));
     try (var store = Store.open(directory, CONFIG)) {
       assertEquals(Position.START, store.applied());

@@ -22,6 +22,7 @@ import dev.kelvin.sim.SimStoreDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -213,7 +214,8 @@ class UsersTest {
     }
     var restored = FileStoreDirectory.open(dir.resolve("new"));
     var first = new Member(1, "new", List.of("http://new:1"), List.of(), false, 1, 2);
-    new Restoration(file, 0, false).restore(restored, config, new MemberChange.Found(9, first));
+    new Restoration(file, 0, false)
+        .restore(restored, config, new MemberChange.Found(9, first), Optional.empty());
     try (var next = Store.open(restored, config)) {
       assertUsersAre(next);
       assertEquals(3, format(next, file));

@@ -165,7 +165,8 @@ class PortTlsTest {
     var greeting = ByteBuffer.allocate(1 << 16);
     client.wrap(ByteBuffer.allocate(0), greeting);
     try (var files = new TlsFiles(TestSettings.of(node))) {
-      var entry = new TlsEntry(files.contexts().tcp(), false, null, _ -> {}, (_, _) -> {});
+      var entry =
+          new TlsEntry(files.contexts().tcp(), _ -> false, true, null, _ -> {}, (_, _) -> {});
       var channel = new EmbeddedChannel(entry);
       channel.writeInbound(Unpooled.wrappedBuffer(greeting.flip()));
       channel.writeInbound(Unpooled.wrappedBuffer(new byte[100_000]));

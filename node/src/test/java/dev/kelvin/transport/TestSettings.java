@@ -48,7 +48,8 @@ final class TestSettings {
         clients(Optional.empty(), Optional.empty(), List.of(), false),
         PROTOCOLS,
         List.of(),
-        false);
+        false,
+        List.of());
   }
 
   private static ClientRules clients(
@@ -56,11 +57,13 @@ final class TestSettings {
       Optional<Path> revocations,
       List<String> commonNames,
       boolean sameAddress) {
-    return new ClientRules(trustedCa, revocations, commonNames, List.of(), sameAddress);
+    return new ClientRules(
+        trustedCa, revocations, commonNames, List.of(), sameAddress, true, Optional.empty());
   }
 
   private static TlsSettings settings(Issued issued, ClientRules clients, boolean optional) {
     var files = new CredentialFiles(issued.certificate(), issued.key());
-    return new TlsSettings(files, files, Optional.empty(), clients, PROTOCOLS, List.of(), optional);
+    return new TlsSettings(
+        files, files, Optional.empty(), clients, PROTOCOLS, List.of(), optional, List.of());
   }
 }

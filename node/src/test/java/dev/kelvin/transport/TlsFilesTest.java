@@ -108,7 +108,8 @@ class TlsFilesTest {
             usual.clients(),
             usual.protocols(),
             List.of(suite),
-            false);
+            false,
+            List.of());
     var e = assertThrows(UncheckedIOException.class, () -> new TlsFiles(settings));
     assertTrue(e.getMessage().contains(suite + "; leave it out"), e.getMessage());
   }

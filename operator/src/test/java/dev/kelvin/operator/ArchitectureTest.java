@@ -1,5 +1,7 @@
 package dev.kelvin.operator;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -57,9 +59,16 @@ class ArchitectureTest {
           .that()
           .resideInAnyPackage("dev.kelvin.operator.facts..", "dev.kelvin.operator.decide..")
           .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage(
-              "io..", "com..", "jakarta..", "org..", "java.io..", "java.net..", "java.nio..");
+          .dependOnClassesThat(
+              resideInAnyPackage(
+                      "io..",
+                      "com..",
+                      "jakarta..",
+                      "org..",
+                      "java.io..",
+                      "java.net..",
+                      "java.nio..")
+                  .and(resideOutsideOfPackage("org.jspecify..")));
 
   @ArchTest
   static final ArchRule DECISIONS_READ_NO_CLOCK_AND_TAKE_NO_CHANCES =

@@ -27,7 +27,12 @@ final class JoinOperation extends CacheOperation {
 
   @Override
   void begin() {
-    requests.requireRoot(MemberAddRequest.getDefaultInstance(), this, this::join);
+    var error = requests.admit(this, true);
+    if (error != null) {
+      refuse(error);
+    } else {
+      requests.requireRoot(MemberAddRequest.getDefaultInstance(), this, this::join);
+    }
   }
 
   private void join() {

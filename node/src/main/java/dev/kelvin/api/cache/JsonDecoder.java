@@ -4,6 +4,8 @@ import dev.kelvin.api.RequestHandler;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.runtime.Node;
 import io.netty.buffer.ByteBuf;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 
 /**
  * Decodes JSON lines, one request per line (docs/protocols.md). If a line is too long, or if there
@@ -18,6 +20,9 @@ final class JsonDecoder implements RequestDecoder {
 
   /** Bytes that an incomplete line may have before it counts against the memory budget. */
   private static final int FREE = 4096;
+
+  private static final Pattern HTTP = Pattern.compile("[A-Z]{3,7} /");
+  private static final int HTTP_START_BYTES = "OPTIONS /".length();
 
   private final Connection connection;
   private final Node node;
@@ -57,6 +62,9 @@ final class JsonDecoder implements RequestDecoder {
   @Override
   public Operation next(ByteBuf in) {
     while (true) {
+      if (!skipping && isHttp(in)) {
+        return new HttpRefusal(connection);
+      }
       int end = in.indexOf(in.readerIndex() + searched, in.writerIndex(), (byte) '\n');
       if (end < 0) {
         return more(in);
@@ -75,6 +83,35 @@ final class JsonDecoder implements RequestDecoder {
       } else {
         return line(in, length);
       }
+    }
+  }
+
+  /** Looks only at the beginning of the line, because a long one is skipped. */
+  private static boolean isHttp(ByteBuf in) {
+    return in.isReadable()
+        && in.getByte(in.readerIndex()) != '{'
+        && HTTP.matcher(
+                in.toString(
+                    in.readerIndex(),
+                    Math.min(in.readableBytes(), HTTP_START_BYTES),
+                    StandardCharsets.US_ASCII))
+            .lookingAt();
+  }
+
+  /** Ends the connection. Any web page can make a browser send a POST with JSON lines in it. */
+  private static final class HttpRefusal extends JsonOperation.Refused {
+    HttpRefusal(Connection connection) {
+      super(
+          connection,
+          null,
+          "invalid_argument",
+          "this port takes JSON lines; send HTTP to the HTTP port",
+          0);
+    }
+
+    @Override
+    boolean last() {
+      return true;
     }
   }
 

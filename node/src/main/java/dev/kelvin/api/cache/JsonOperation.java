@@ -111,7 +111,7 @@ abstract class JsonOperation extends Operation {
   }
 
   /** A line that cannot be processed. It is answered with an error from the start. */
-  static final class Refused extends JsonOperation {
+  static class Refused extends JsonOperation {
     Refused(Connection connection, JsonRequest.Id id, String code, String message, int held) {
       super(connection, id, null, false, 0, held);
       refuse(code, message, json -> {});

@@ -5,6 +5,7 @@ import static dev.kelvin.api.etcd.RequestParser.parse;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
+import dev.kelvin.admin.AuthProposals;
 import dev.kelvin.api.Access;
 import dev.kelvin.api.Exchange;
 import dev.kelvin.api.RequestHandler;
@@ -254,7 +255,8 @@ public final class AuthService implements BindableService {
   }
 
   private void propose(AuthCommand command, Exchange exchange) {
-    requests.propose(CommandKind.AUTH, command, command.toByteArray(), null, exchange);
+    var entry = AuthProposals.withSecret(command);
+    requests.propose(CommandKind.AUTH, command, entry.toByteArray(), null, exchange);
   }
 
   private void hash(AuthCommand command, String password, Exchange exchange) {

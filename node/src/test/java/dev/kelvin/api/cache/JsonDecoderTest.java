@@ -137,7 +137,7 @@ class JsonDecoderTest {
   @CsvSource(
       delimiter = '|',
       quoteCharacter = '`',
-      value = {"nonsense", "{", "{'op':'get',", "{'op':'get','op':'put'}", "GET / HTTP/1.1", "x"})
+      value = {"nonsense", "{", "{'op':'get',", "{'op':'get','op':'put'}", "GET k", "x"})
   void invalidJsonGetsAnErrorAndTheNextLineIsServed(String request) {
     var answer = ask(request);
     assertTrue(

@@ -48,9 +48,13 @@ final class Accounts {
 
   /** Makes a Secret with a new password. */
   static Secret password(KvCluster cluster, String user) {
+    return Children.password(cluster, user, randomText());
+  }
+
+  static String randomText() {
     var password = new byte[PASSWORD_BYTES];
     RANDOM.nextBytes(password);
-    return Children.password(cluster, user, Base64.getUrlEncoder().encodeToString(password));
+    return Base64.getUrlEncoder().encodeToString(password);
   }
 
   /**

@@ -5,14 +5,17 @@ import dev.kelvin.operator.admin.AdminClient;
 import dev.kelvin.operator.admin.AdminException;
 import dev.kelvin.operator.children.Effective;
 import dev.kelvin.operator.children.Names;
+import dev.kelvin.operator.children.PeerToken;
 import dev.kelvin.operator.children.Shape;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.decide.Decision;
 import dev.kelvin.operator.decide.Step;
+import dev.kelvin.operator.facts.Auth;
 import dev.kelvin.operator.facts.Facts;
 import dev.kelvin.operator.facts.NodeStatus;
 import dev.kelvin.operator.facts.Pod;
 import dev.kelvin.operator.facts.Recorded;
+import dev.kelvin.operator.facts.Tls.Mode;
 import dev.kelvin.operator.observe.Observation;
 import dev.kelvin.operator.report.Records;
 import dev.kelvin.operator.report.Reporter;
@@ -63,7 +66,12 @@ public final class Actor {
     }
     var names = new Names(facts.wanted().name(), cluster.getMetadata().getNamespace());
     switch (step) {
-      case Step.Wait _, Step.RecordFounding _, Step.AdoptFounding _, Step.RecordAuth _ -> {
+      case Step.Wait _ -> {
+        if (!facts.wanted().paused()) {
+          objects.keepAuthority(seen);
+        }
+      }
+      case Step.RecordFounding _, Step.AdoptFounding _, Step.RecordAuth _ -> {
         // The status is already written, and nothing else has to be done.
       }
       case Step.ApplyChildren(int size, long volumeBytes, boolean snapshot, var tls) ->
@@ -88,12 +96,22 @@ public final class Actor {
           objects.annotateStatefulSet(seen, Map.of(Names.RECOVERY, Records.mark(recovery)));
         }
       }
-      case Step.Bootstrap(int ordinal, var founding, boolean snapshot) ->
-          admin.bootstrap(
-              node(seen, ordinal),
-              founding.clusterId(),
-              founding.incarnation(),
-              snapshot ? Optional.of(snapshot(cluster)) : Optional.empty());
+      case Step.Bootstrap(int ordinal, var founding, boolean snapshot) -> {
+        for (var claim : facts.claims()) {
+          if (claim.inherited()) {
+            objects.annotateClaim(
+                names,
+                new Step.ClaimId(claim.ordinal(), claim.uid()),
+                Map.of(Names.FOUNDER, cluster.getMetadata().getUid()));
+          }
+        }
+        admin.bootstrap(
+            node(seen, ordinal),
+            founding.clusterId(),
+            founding.incarnation(),
+            snapshot ? Optional.of(snapshot(cluster)) : Optional.empty(),
+            rootPassword(seen));
+      }
       case Step.Join(int ordinal, long incarnation, var members) ->
           admin.join(node(seen, ordinal), incarnation, members);
       case Step.Promote(long id, long member) ->
@@ -163,10 +181,39 @@ public final class Actor {
     return recovery == null || recovery.bumpRevision() == null ? 0 : recovery.bumpRevision();
   }
 
-  private static AdminAddress node(Observation seen, int ordinal) throws AdminException {
-    return seen.podAt(ordinal)
-        .flatMap(seen::address)
-        .orElseThrow(() -> AdminException.noAddress("pod " + ordinal));
+  /** Returns an empty one only if the spec asks for no users. */
+  private static String rootPassword(Observation seen) {
+    if (Effective.of(seen.cluster()).auth().isEmpty()) {
+      return "";
+    }
+    return password(seen, Auth.ROOT)
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "root's password cannot be read: " + seen.auth().trouble()));
+  }
+
+  private static Optional<String> password(Observation seen, String user) {
+    return Optional.ofNullable(seen.auth().passwords().known().get(user));
+  }
+
+  /** The address of a node, with what the operator shows where its certificate is not enough. */
+  private AdminAddress node(Observation seen, int ordinal) throws AdminException {
+    var bare =
+        seen.podAt(ordinal)
+            .flatMap(seen::address)
+            .orElseThrow(() -> AdminException.noAddress("pod " + ordinal));
+    var address =
+        seen.pods().stream().anyMatch(PeerToken::isMounted)
+            ? objects.peerToken(seen).map(token -> bare.showing("Bearer", token)).orElse(bare)
+            : bare;
+    // The pods of an earlier operator have no token.
+    return Effective.of(seen.cluster()).tlsMode() != Mode.OFF
+            || seen.pods().stream().allMatch(PeerToken::isMounted)
+        ? address
+        : password(seen, Auth.OPERATOR)
+            .map(password -> address.showing("Basic", Auth.OPERATOR + ":" + password))
+            .orElse(address);
   }
 
   /**
@@ -175,7 +222,7 @@ public final class Actor {
    *
    * @param not member that must not be called; 0 for none
    */
-  private static AdminAddress voter(Observation seen, Facts facts, long cluster, long not)
+  private AdminAddress voter(Observation seen, Facts facts, long cluster, long not)
       throws AdminException {
     var pod =
         facts.pods().stream()

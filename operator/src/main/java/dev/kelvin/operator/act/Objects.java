@@ -2,6 +2,7 @@ package dev.kelvin.operator.act;
 
 import dev.kelvin.operator.children.Children;
 import dev.kelvin.operator.children.Names;
+import dev.kelvin.operator.children.PeerToken;
 import dev.kelvin.operator.children.PodTls;
 import dev.kelvin.operator.children.Shape;
 import dev.kelvin.operator.decide.Step.ClaimId;
@@ -28,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Writes Kubernetes objects. Child objects are written with server-side apply. Marks on objects
@@ -72,6 +74,9 @@ public final class Objects {
   void apply(Observation seen, Shape shape) {
     var set = children.statefulSet(seen.cluster(), seen.image(), shape);
     var live = seen.statefulSet();
+    if (PeerToken.isNeeded(shape.tls())) {
+      peerToken(seen);
+    }
     if (live != null) {
       meanWhatWasSeen(set, live);
       // Claim templates cannot be changed in place, and an earlier operator may have built others.
@@ -85,7 +90,7 @@ public final class Objects {
 
   /**
    * Writes a Secret, unless it was created or changed since the others were read. A Secret without
-   * an owner gets none: on OpenShift, that would need the right to delete Secrets.
+   * an owner gets none.
    */
   void write(Observation seen, Secret secret) {
     var read = seen.secrets().find(secret.getMetadata().getName()).map(Secret::getMetadata);
@@ -102,18 +107,70 @@ public final class Objects {
   }
 
   /**
-   * Changes an annotation of the pods that have certificates. Their kubelets then update the
-   * mounted files at once, and not after up to two minutes.
+   * Returns the cluster's token, and makes it if there is none. Empty if the API server forbids
+   * that: only a node that is locked needs it, and its refusal says so.
    */
+  Optional<String> peerToken(Observation seen) {
+    var wanted = client.resource(Children.peerToken(seen.cluster(), Accounts.randomText()));
+    try {
+      var secret = wanted.get();
+      if (secret == null) {
+        secret = wanted.create();
+        announce(seen, PeerToken::isMounted, secret.getMetadata().getCreationTimestamp());
+      }
+      return PeerToken.in(secret);
+    } catch (KubernetesClientException e) {
+      if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /** Lets the CA outlast the KvCluster, if an earlier release has made it. */
+  void keepAuthority(Observation seen) {
+    var lasting = Children.lasting(seen.cluster(), Children.names(seen.cluster()).authority());
+    seen.secrets()
+        .find(lasting.getName())
+        .filter(
+            secret ->
+                !secret.getMetadata().getOwnerReferences().isEmpty()
+                    && Children.isOf(seen.cluster(), secret))
+        .map(
+            secret ->
+                Map.of(
+                    "uid",
+                    secret.getMetadata().getUid(),
+                    "ownerReferences",
+                    List.of(),
+                    "annotations",
+                    lasting.getAnnotations()))
+        .ifPresent(
+            meta ->
+                patch(
+                    new Secret(),
+                    lasting.getNamespace(),
+                    lasting.getName(),
+                    Serialization.asJson(Map.of("metadata", meta))));
+  }
+
   void announceCertificates(Observation seen, Instant now) {
+    announce(seen, pod -> PodTls.of(pod) != Mode.OFF, now.toString());
+  }
+
+  /**
+   * Changes an annotation of the pods that mount a Secret. Their kubelets then update the mounted
+   * files at once, and not after up to two minutes.
+   */
+  private void announce(Observation seen, Predicate<Pod> mounting, String time) {
     for (var pod : seen.pods()) {
-      if (PodTls.of(pod) != Mode.OFF) {
+      if (mounting.test(pod)) {
         var meta = pod.getMetadata();
         patch(
             new Pod(),
             meta.getNamespace(),
             meta.getName(),
-            metadata(meta.getUid(), "annotations", Map.of(Names.CERTIFIED, now.toString())));
+            metadata(meta.getUid(), "annotations", Map.of(Names.CERTIFIED, time)));
       }
     }
   }

@@ -16,9 +16,11 @@ import dev.kelvin.proto.care.StatusResponse;
 import dev.kelvin.proto.care.TransferRequest;
 import dev.kelvin.tls.ChannelSecurity;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -41,6 +43,9 @@ import java.util.concurrent.TimeUnit;
  * longer than its deadline. Thread-safe.
  */
 public final class AdminClient implements AutoCloseable {
+  private static final Metadata.Key<String> AUTHORIZATION =
+      Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
   private final Duration statusDeadline;
   private final Duration changeDeadline;
   private final EventLoopGroup loops =
@@ -101,10 +106,20 @@ public final class AdminClient implements AutoCloseable {
    *
    * @param from snapshot to found the cluster from. The node then answers at once, and its status
    *     reports the progress.
+   * @param rootPassword unless it is empty, the cluster is locked from its first moment
    */
-  public void bootstrap(AdminAddress node, long cluster, long incarnation, Optional<Snapshot> from)
+  public void bootstrap(
+      AdminAddress node,
+      long cluster,
+      long incarnation,
+      Optional<Snapshot> from,
+      String rootPassword)
       throws AdminException {
-    var request = BootstrapRequest.newBuilder().setClusterId(cluster).setIncarnation(incarnation);
+    var request =
+        BootstrapRequest.newBuilder()
+            .setClusterId(cluster)
+            .setIncarnation(incarnation)
+            .setRootPassword(rootPassword);
     from.ifPresent(request::setSnapshot);
     call(node, stub -> stub.bootstrap(request.build()));
   }
@@ -222,9 +237,12 @@ public final class AdminClient implements AutoCloseable {
 
   private void call(AdminAddress address, Call call) throws AdminException {
     var channel = channel(address);
+    var headers = new Metadata();
+    address.authorization().forEach(value -> headers.put(AUTHORIZATION, value));
     try {
       call.on(
           CareGrpc.newBlockingStub(channel)
+              .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
               .withDeadlineAfter(changeDeadline.toMillis(), TimeUnit.MILLISECONDS));
     } catch (StatusRuntimeException e) {
       throw new AdminException(address, e.getStatus());

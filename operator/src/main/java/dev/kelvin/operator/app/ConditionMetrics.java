@@ -87,7 +87,7 @@ final class ConditionMetrics {
   }
 
   private double value(OneCluster cluster, Type type) {
-    boolean known = cluster.decided || type != Type.AVAILABLE;
+    boolean known = cluster.decided || (type != Type.AVAILABLE && type != Type.AT_RISK);
     return isGone(cluster) || !known ? Double.NaN : cluster.holding.contains(type) ? 1 : 0;
   }
 

@@ -2,6 +2,7 @@ package dev.kelvin.operator.children;
 
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.crd.Storage;
+import dev.kelvin.operator.crd.Tls.ClientCertificates;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -70,7 +71,7 @@ public record Children(String repository, String version, String namespace) {
     if (effective.pod().serviceAccountName() == null) {
       built.add(Network.serviceAccount(names, meta(cluster, names.serviceAccount())));
     }
-    built.add(Network.peerService(names, meta(cluster, names.peerService())));
+    built.add(Network.peerService(names, effective, meta(cluster, names.peerService())));
     built.add(Network.clientService(names, effective, meta(cluster, names.clientService())));
     if (effective.leaderService().enabled()) {
       built.add(Network.leaderService(names, effective, meta(cluster, names.leaderService())));
@@ -113,13 +114,24 @@ public record Children(String repository, String version, String namespace) {
     parts.put("inheritedMetadata", spec.inheritedMetadata());
     parts.put("doors", OptionalPort.open(effective));
     parts.put("ephemeral", effective.ephemeral() ? effective.storage() : null);
+    if (effective.clientCertificates() != ClientCertificates.User) {
+      // Without this field, the digest is that of earlier releases.
+      parts.put("clientCertificates", effective.clientCertificates());
+      parts.put("rootSecret", effective.auth().map(auth -> auth.rootSecretName()).orElse(null));
+    }
     return DIGEST + digest(parts);
   }
 
   /** Builds a Secret with a certificate. */
   public static Secret certificate(
       KvCluster cluster, String name, Map<String, String> annotations, Map<String, String> data) {
-    var meta = new ObjectMetaBuilder(meta(cluster, name)).addToAnnotations(annotations).build();
+    var meta =
+        new ObjectMetaBuilder(
+                name.equals(names(cluster).authority())
+                    ? lasting(cluster, name)
+                    : meta(cluster, name))
+            .addToAnnotations(annotations)
+            .build();
     return new SecretBuilder()
         .withMetadata(meta)
         .withType("kubernetes.io/tls")
@@ -128,18 +140,30 @@ public record Children(String repository, String version, String namespace) {
   }
 
   /**
-   * Builds a Secret with the password of a user. The KvCluster does not own it. If the volumes stay
-   * when the KvCluster is deleted, the next cluster with their data asks for the same password.
+   * The metadata of a Secret that stays when the KvCluster is deleted. If the volumes stay, too,
+   * the next cluster with their data has the same passwords and the same CA.
    */
+  public static ObjectMeta lasting(KvCluster cluster, String name) {
+    return new ObjectMetaBuilder(meta(cluster, name))
+        .withOwnerReferences(List.of())
+        // Argo CD prunes objects that have the label of an application and no owner.
+        .addToAnnotations("argocd.argoproj.io/sync-options", "Prune=false,Delete=false")
+        .addToAnnotations("argocd.argoproj.io/compare-options", "IgnoreExtraneous")
+        .build();
+  }
+
+  /** Builds the Secret with a {@link PeerToken}. */
+  public static Secret peerToken(KvCluster cluster, String token) {
+    return new SecretBuilder()
+        .withMetadata(meta(cluster, names(cluster).peerToken()))
+        .withStringData(Map.of(PeerToken.KEY, token))
+        .build();
+  }
+
+  /** Builds a Secret with the password of a user. */
   public static Secret password(KvCluster cluster, String user, String password) {
     return new SecretBuilder()
-        .withMetadata(
-            new ObjectMetaBuilder(meta(cluster, names(cluster).password(user)))
-                .withOwnerReferences(List.of())
-                // Argo CD prunes objects that have the label of an application and no owner.
-                .addToAnnotations("argocd.argoproj.io/sync-options", "Prune=false,Delete=false")
-                .addToAnnotations("argocd.argoproj.io/compare-options", "IgnoreExtraneous")
-                .build())
+        .withMetadata(lasting(cluster, names(cluster).password(user)))
         .withType("kubernetes.io/basic-auth")
         .withStringData(Map.of("username", user, "password", password))
         .build();

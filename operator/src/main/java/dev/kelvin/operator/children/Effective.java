@@ -34,7 +34,8 @@ public final class Effective {
           null, null);
   private static final NodeSettings NODE =
       new NodeSettings(
-          null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+          null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
+          null);
 
   private final KvClusterSpec spec;
 
@@ -131,6 +132,12 @@ public final class Effective {
     return Optional.ofNullable(spec.tls()).map(Tls::issuerRef);
   }
 
+  public Tls.ClientCertificates clientCertificates() {
+    return Optional.ofNullable(spec.tls())
+        .map(Tls::clientCertificates)
+        .orElse(Tls.ClientCertificates.User);
+  }
+
   /** Whether the operator itself makes the certificates. */
   public boolean ownAuthority() {
     return certificate().isEmpty() && issuer().isEmpty();
@@ -159,7 +166,8 @@ public final class Effective {
     return new Metrics(
         m == null || !Boolean.FALSE.equals(m.serviceMonitor()),
         m == null || m.interval() == null ? "30s" : m.interval(),
-        m == null || m.labels() == null ? Map.of() : m.labels());
+        m == null || m.labels() == null ? Map.of() : m.labels(),
+        m == null ? null : m.from());
   }
 
   /** The snapshot to found the cluster from; empty if the cluster begins without data. */

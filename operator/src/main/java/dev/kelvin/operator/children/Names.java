@@ -29,6 +29,12 @@ public record Names(String cluster, String namespace) {
    */
   public static final String FOUNDING = "kelvin.dev/founding";
 
+  /**
+   * Annotation of a volume claim that is older than its KvCluster: the UID of the KvCluster that
+   * has founded the cluster.
+   */
+  public static final String FOUNDER = "kelvin.dev/founder";
+
   /** Annotation of the StatefulSet: the last recovery that the spec asked for. */
   public static final String RECOVERY = "kelvin.dev/recovery";
 
@@ -41,7 +47,7 @@ public record Names(String cluster, String namespace) {
    */
   public static final String ISSUERS = "kelvin.dev/issuers";
 
-  /** Annotation of a pod: when the certificate that it mounts was last changed. */
+  /** Annotation of a pod: when a Secret that it mounts was last changed. */
   public static final String CERTIFIED = "kelvin.dev/certified";
 
   /** Label of the leader's pod. Its value is {@link #LEADER}. */
@@ -72,6 +78,7 @@ public record Names(String cluster, String namespace) {
   public static final int CLIENT_PORT = 2379;
   public static final int PEER_PORT = 2380;
   public static final int HTTP_PORT = 2381;
+  static final int METRICS_PORT = 2382;
   static final int CACHE_PORT = 2391;
   static final int JSON_PORT = 2392;
 
@@ -153,6 +160,11 @@ public record Names(String cluster, String namespace) {
    */
   public String issued(String request) {
     return request + "-issued-tls";
+  }
+
+  /** The Secret with the {@link PeerToken}. */
+  public String peerToken() {
+    return cluster + "-peer-token";
   }
 
   /** The Secret with a password that the operator made for a user. */

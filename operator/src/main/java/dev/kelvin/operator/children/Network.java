@@ -41,7 +41,7 @@ final class Network {
    * The headless service. It includes pods that are not ready. Members must find each other before
    * any of them is ready, and the metrics of all pods are scraped.
    */
-  static Service peerService(Names names, ObjectMeta meta) {
+  static Service peerService(Names names, Effective effective, ObjectMeta meta) {
     return new ServiceBuilder()
         .withMetadata(
             new ObjectMetaBuilder(meta)
@@ -56,6 +56,10 @@ final class Network {
             port("client", Names.CLIENT_PORT),
             port("peer", Names.PEER_PORT),
             port("http", Names.HTTP_PORT))
+        .addAllToPorts(
+            effective.metrics().from() == null
+                ? List.of()
+                : List.of(port(OptionalPort.METRICS.portName, Names.METRICS_PORT)))
         .endSpec()
         .build();
   }
@@ -102,7 +106,7 @@ final class Network {
     if (effective.protocols().http()) {
       ports.add(port("http", Names.HTTP_PORT));
     }
-    OptionalPort.open(effective).forEach(d -> ports.add(port(d.portName, d.port)));
+    OptionalPort.forClients(effective).forEach(d -> ports.add(port(d.portName, d.port)));
     return ports;
   }
 
@@ -155,7 +159,7 @@ final class Network {
                 List.of(
                     Map.of(
                         "port",
-                        "http",
+                        effective.metrics().from() == null ? "http" : OptionalPort.METRICS.portName,
                         "path",
                         "/metrics",
                         "interval",

@@ -10,7 +10,8 @@ import java.util.stream.Stream;
  */
 enum OptionalPort {
   CACHE("cache", Names.CACHE_PORT, "KELVIN_LISTEN_CACHE", e -> e.protocols().cache()),
-  JSON("json", Names.JSON_PORT, "KELVIN_LISTEN_JSON", e -> e.protocols().json());
+  JSON("json", Names.JSON_PORT, "KELVIN_LISTEN_JSON", e -> e.protocols().json()),
+  METRICS("metrics", Names.METRICS_PORT, "KELVIN_LISTEN_METRICS", e -> e.metrics().from() != null);
 
   final String portName;
   final int port;
@@ -30,5 +31,10 @@ enum OptionalPort {
   /** The ports that a spec asks for. */
   static List<OptionalPort> open(Effective effective) {
     return Stream.of(values()).filter(d -> d.asked.test(effective)).toList();
+  }
+
+  /** Those of the open ports that have keys. */
+  static List<OptionalPort> forClients(Effective effective) {
+    return open(effective).stream().filter(port -> port != METRICS).toList();
   }
 }

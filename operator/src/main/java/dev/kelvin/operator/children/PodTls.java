@@ -1,6 +1,9 @@
 package dev.kelvin.operator.children;
 
+import dev.kelvin.operator.crd.Tls.ClientCertificates;
 import dev.kelvin.operator.facts.Tls.Mode;
+import dev.kelvin.proto.users.User;
+import io.fabric8.generator.annotation.Required;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
@@ -46,13 +49,18 @@ public final class PodTls {
   }
 
   /** The options of the node, and of the command line in the pod. */
-  static Map<String, String> variables(Names names, Mode mode) {
+  static Map<String, String> variables(Names names, Mode mode, ClientCertificates clients) {
     var variables = new TreeMap<String, String>();
     if (mode != Mode.OFF) {
       for (var port : new String[] {"", "PEER_"}) {
         variables.put("KELVIN_" + port + "CERT_FILE", PATH + "/tls.crt");
         variables.put("KELVIN_" + port + "KEY_FILE", PATH + "/tls.key");
         variables.put("KELVIN_" + port + "TRUSTED_CA_FILE", PATH + "/ca.crt");
+      }
+      switch (clients) {
+        case User -> {}
+        case Required -> variables.put("KELVIN_CLIENT_CERT_AUTH", "false");
+        case None -> variables.remove("KELVIN_TRUSTED_CA_FILE");
       }
       // Applications have certificates of the same CA. They must not change the cluster.
       variables.put("KELVIN_PEER_CERT_ALLOWED_HOSTNAME", names.host(names.pod(0)));

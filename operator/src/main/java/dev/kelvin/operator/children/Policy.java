@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyBuilder;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyIngressRule;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeerBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPort;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Builds the network policy, which determines who may connect to the pods. */
 public final class Policy {
@@ -65,6 +67,13 @@ public final class Policy {
         .withPorts(port("peer"), port("client"))
         .withFrom(peers)
         .endIngress()
+        .addAllToIngress(
+            Stream.ofNullable(effective.metrics().from())
+                .map(
+                    from ->
+                        new NetworkPolicyIngressRule(
+                            from, List.of(port(OptionalPort.METRICS.portName))))
+                .toList())
         .endSpec()
         .build();
   }

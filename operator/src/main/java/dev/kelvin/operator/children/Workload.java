@@ -1,8 +1,10 @@
 package dev.kelvin.operator.children;
 
+import dev.kelvin.operator.crd.Auth;
 import dev.kelvin.operator.crd.Bootstrap;
 import dev.kelvin.operator.crd.NodeSettings;
 import dev.kelvin.operator.crd.Storage;
+import dev.kelvin.operator.crd.Tls.ClientCertificates;
 import dev.kelvin.operator.facts.Tls.Mode;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
@@ -51,6 +53,7 @@ import java.util.TreeMap;
  */
 final class Workload {
   private static final String DATA = "/var/lib/kelvin";
+  private static final String ROOT_PASSWORD = "KELVIN_ROOT_PASSWORD";
   private static final long USER = 65532;
   private static final int GRACE_SECONDS = 60;
 
@@ -131,6 +134,9 @@ final class Workload {
     }
     if (shape.tls() != Mode.OFF) {
       volumes.add(PodTls.volume(names));
+    }
+    if (PeerToken.isNeeded(shape.tls())) {
+      volumes.add(PeerToken.volume(names));
     }
     if (shape.snapshot()) {
       effective.fromSnapshot().map(Workload::snapshot).ifPresent(volumes::add);
@@ -243,7 +249,7 @@ final class Workload {
             "--listen-http=0.0.0.0:" + Names.HTTP_PORT,
             "--advertise-client=" + url(names, shape.tls(), Names.CLIENT_PORT),
             "--advertise-peer=" + url(names, shape.tls(), Names.PEER_PORT))
-        .withEnv(environment(effective, PodTls.variables(names, shape.tls())))
+        .withEnv(environment(names, effective, shape.tls()))
         .withPorts(ports(effective))
         .withResources(effective.spec().resources())
         .withStartupProbe(probe("/livez", 1, 600))
@@ -300,6 +306,9 @@ final class Workload {
     if (shape.tls() != Mode.OFF) {
       mounts.add(PodTls.mount());
     }
+    if (PeerToken.isNeeded(shape.tls())) {
+      mounts.add(PeerToken.mount());
+    }
     if (shape.snapshot() && effective.fromSnapshot().isPresent()) {
       mounts.add(
           new VolumeMountBuilder()
@@ -341,9 +350,13 @@ final class Workload {
    * settings. They are left out if the operator sets them too, because server-side apply accepts
    * each name only once.
    */
-  private static List<EnvVar> environment(Effective effective, Map<String, String> tls) {
+  private static List<EnvVar> environment(Names names, Effective effective, Mode tls) {
     var settings = settings(effective.node());
-    settings.putAll(tls);
+    settings.putAll(PodTls.variables(names, tls, effective.clientCertificates()));
+    if (PeerToken.isNeeded(tls)) {
+      settings.putAll(PeerToken.VARIABLES);
+    }
+    settings.put("OPTIONAL_KELVIN_WAIT_WHEN_DAMAGED", "true");
     OptionalPort.open(effective).forEach(d -> settings.put(d.variable, "0.0.0.0:" + d.port));
     var own = Objects.requireNonNullElse(effective.pod().env(), List.<EnvVar>of());
     var budget = MemoryBudget.of(effective);
@@ -368,7 +381,25 @@ final class Workload {
     settings.forEach(
         (name, value) ->
             environment.add(new EnvVarBuilder().withName(name).withValue(value).build()));
+    if (tls != Mode.OFF && effective.clientCertificates() == ClientCertificates.None) {
+      environment.removeIf(e -> ROOT_PASSWORD.equals(e.getName()));
+      environment.add(rootPassword(names, effective));
+    }
     return environment;
+  }
+
+  /**
+   * Has a node that asks for no certificates lock the cluster itself, whatever keeps the operator
+   * from it. The operator's own Secret comes only after the pods of a new cluster.
+   */
+  private static EnvVar rootPassword(Names names, Effective effective) {
+    var named = effective.auth().map(Auth::rootSecretName);
+    return new EnvVarBuilder()
+        .withName(ROOT_PASSWORD)
+        .withNewValueFrom()
+        .withNewSecretKeyRef("password", named.orElse(names.password("root")), named.isEmpty())
+        .endValueFrom()
+        .build();
   }
 
   /**

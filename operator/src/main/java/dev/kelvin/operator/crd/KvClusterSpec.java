@@ -26,6 +26,10 @@ import io.fabric8.kubernetes.model.annotation.SpecReplicas;
     value =
         "!has(self.tls) || !has(self.pod) || !has(self.pod.volumeMounts) || self.pod.volumeMounts.all(m, m.mountPath != '/etc/kelvin-tls')",
     message = "with tls, /etc/kelvin-tls is mounted already: choose another mountPath")
+@ValidationRule(
+    value =
+        "has(self.auth) || !has(self.tls) || !has(self.tls.clientCertificates) || self.tls.clientCertificates != 'None'",
+    message = "tls.clientCertificates: None needs auth, or everybody could read and write")
 public record KvClusterSpec(
     @JsonPropertyDescription(
             "Number of members: 1, 3, 5 or 7. A cluster of 3 tolerates the loss of one member, a cluster of 5 of two, and a cluster of 7 of three. You can change the number at any time, also with kubectl scale.")
@@ -58,7 +62,7 @@ public record KvClusterSpec(
     @JsonPropertyDescription("Protocols for clients, in addition to etcd's gRPC API.")
         Protocols protocols,
     @JsonPropertyDescription(
-            "TLS on all ports. An empty object is enough: the operator makes the certificates, renews them, and leaves one for applications in the Secret NAME-client-tls. Clients then need a certificate. Switching TLS on or off causes rolling updates. Nodes of a version without TLS do not start.")
+            "TLS on all ports. An empty object is enough: the operator makes the certificates, renews them, and leaves one for applications in the Secret NAME-client-tls. Clients then need a certificate, unless clientCertificates says otherwise. Switching TLS on or off causes rolling updates. Nodes of a version without TLS do not start.")
         Tls tls,
     @JsonPropertyDescription(
             "Users and their passwords. An empty object is enough: clients then have to log in, and the operator makes a password for the user root and writes it to the Secret NAME-root. If you remove this field, clients no longer have to log in, and the users stay in the cluster. Needs nodes of a version that has users.")

@@ -5,6 +5,9 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Size;
+import io.fabric8.generator.annotation.ValidationRule;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -24,4 +27,13 @@ public record Metrics(
         String interval,
     @JsonPropertyDescription(
             "Labels for the ServiceMonitor. Prometheus selects ServiceMonitors by their labels.")
-        Map<String, String> labels) {}
+        Map<String, String> labels,
+    @JsonPropertyDescription(
+            "Who can read the metrics and nothing else, in the format of network.from. With this field, the nodes have port 2382 for that, and the ServiceMonitor uses it. Adding or removing the field causes a rolling update. Nodes of a version without this port do not start.")
+        @Size(max = 64)
+        @ValidationRule(
+            value =
+                "self.all(p, has(p.ipBlock) != (has(p.podSelector) || has(p.namespaceSelector)))",
+            message =
+                "each entry of metrics.from has an ipBlock, or a podSelector or namespaceSelector or both")
+        List<NetworkPolicyPeer> from) {}

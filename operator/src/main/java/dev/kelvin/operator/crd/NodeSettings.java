@@ -75,6 +75,11 @@ public record NodeSettings(
         @Pattern(BYTES)
         String diskReserve,
     @JsonPropertyDescription(
+            "Time between two checks of a node's data for damage, for example 6h (the default). 0 turns them off. Nodes of a version without these checks do not start with this field.")
+        @Size(max = 16)
+        @Pattern("^(0|[1-9][0-9]*(s|m|h))$")
+        String corruptCheckTime,
+    @JsonPropertyDescription(
             "Log level of the nodes: error, warn, info (the default), debug or trace.")
         LogLevel logLevel,
     @JsonPropertyDescription("Whether to write log lines as JSON. Default: false.")

@@ -29,7 +29,17 @@ public record Tls(
     @JsonPropertyDescription(
             "Host names and IP addresses at which clients reach the nodes, in addition to those of the services and pods. For example the name of a load balancer.")
         @Size(max = 64)
-        List<@Pattern(HOST) String> extraNames) {
+        List<@Pattern(HOST) String> extraNames,
+    @JsonPropertyDescription(
+            "What the certificates of clients mean. User, the default: each client needs one, and its common name is a user. Required: each client needs one, and with auth a password, too. None: clients need only a password. Nodes always check each other's certificates. A change causes a rolling update.")
+        ClientCertificates clientCertificates) {
+  /** The names are those in the spec. */
+  public enum ClientCertificates {
+    User,
+    Required,
+    None
+  }
+
   /** A name, which can begin with a wildcard, or an address. A port cannot follow. */
   private static final String HOST =
       "^((\\*\\.)?[0-9A-Za-z]([-0-9A-Za-z.]*[0-9A-Za-z])?|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:]*)$";

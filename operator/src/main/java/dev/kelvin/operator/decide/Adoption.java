@@ -42,7 +42,7 @@ final class Adoption implements Concern {
       return leaving.get().plus(PATIENCE).isBefore(view.now())
           ? View.wait(
               STATEFUL_SET_STAYS,
-              "StatefulSet %s has been going since %s: see what its pods wait for; those of a machine that is gone are deleted by kubectl delete pod --force",
+              "StatefulSet %s has been going since %s: see what its pods wait for; those of a machine that is gone for good are deleted by kubectl delete pod --force",
               view.wanted().name(),
               leaving.get())
           : View.wait(
@@ -64,7 +64,7 @@ final class Adoption implements Concern {
     if (traces.size() > 1) {
       return View.wait(
           "FoundingsConflict",
-          "traces of several clusters are there (%s) and the status tells of none; delete the volume claims of those that are not meant",
+          "traces of several clusters are there (%s) and the status tells of none; each can be the last copy of its cluster, so set the reclaim policy of their volumes to Retain before you delete the volume claims of those that are not meant",
           traces.keySet().stream().map(View::hex).collect(Collectors.joining(", ")));
     }
     if (traces.isEmpty() && isLeaving(facts)) {

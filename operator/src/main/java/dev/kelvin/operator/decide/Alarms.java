@@ -5,6 +5,7 @@ import dev.kelvin.operator.facts.NodeStatus.Alarm;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -37,7 +38,11 @@ public final class Alarms {
    * @param reason reason of the condition, in CamelCase
    * @param message explanation for people
    */
-  record Trouble(String reason, String message) {}
+  record Trouble(String reason, String message) {
+    Optional<Step> await() {
+      return Optional.of(new Step.Wait(reason, message));
+    }
+  }
 
   /** The most serious problem comes last. */
   static List<Trouble> of(View view) {

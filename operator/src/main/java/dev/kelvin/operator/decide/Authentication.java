@@ -7,6 +7,7 @@ import dev.kelvin.operator.facts.Auth.Managed;
 import dev.kelvin.operator.facts.Auth.Permission;
 import dev.kelvin.operator.facts.Auth.Present;
 import dev.kelvin.operator.facts.Pod;
+import dev.kelvin.operator.facts.Tls;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,8 +22,8 @@ import java.util.stream.Stream;
  * Makes users and roles as the spec declares them, and then has clients log in.
  *
  * <p>The operator has a user of its own, so that it can set root's password to the one in the
- * Secret, whichever of them was changed. If its own password is lost, it logs in as root. All users
- * have their roles and passwords before anybody has to log in.
+ * Secret, whichever of them was changed. If its own password is lost, it logs in as root. In a
+ * running cluster, all users have their roles and passwords before anybody has to log in.
  */
 final class Authentication implements Concern {
   /** The reason of conditions while the password of a user is not known. */
@@ -42,6 +43,21 @@ final class Authentication implements Concern {
     return outdated(view).isPresent()
         ? Optional.empty()
         : steps(view).filter(step -> !view.waitsAsRefused(step)).findFirst();
+  }
+
+  /** A new cluster is locked from its first moment, so it needs root's password before. */
+  static Optional<Step> beforeFounding(View view) {
+    var auth = view.facts().auth();
+    if (auth.declared().isEmpty() || auth.knows(Auth.ROOT)) {
+      return Optional.empty();
+    }
+    var creation = new Step.CreatePassword(Auth.ROOT);
+    return auth.unmade().contains(Auth.ROOT) && !view.waitsAsRefused(creation)
+        ? Optional.of(creation)
+        : View.wait(
+            PASSWORD_MISSING,
+            "the cluster is founded when root's password is in the Secret %s",
+            auth.rootSecret());
   }
 
   /** A pod whose node knows no users, although the spec declares some. */
@@ -76,6 +92,13 @@ final class Authentication implements Concern {
     var auth = view.facts().auth();
     var recorded = view.facts().recorded().auth();
     if (auth.declared().isEmpty()) {
+      if (enabled
+          && view.facts().tls().wanted() == Tls.Mode.REQUIRED
+          && (view.facts().statefulSet().filter(set -> set.settled()).isEmpty()
+              || view.facts().pods().stream().anyMatch(view::outdated))) {
+        // Pods of an earlier template may not ask for certificates.
+        return Stream.empty();
+      }
       // Without a record, somebody else has switched users on.
       return recorded.stream()
           .map(_ -> enabled ? new Step.DisableAuth() : new Step.RecordAuth(Optional.empty()));
@@ -162,7 +185,7 @@ final class Authentication implements Concern {
       return View.wait(
           "UsersUnknown", "it is unknown which users the cluster has: %s", auth.trouble());
     }
-    return trouble(view).flatMap(t -> View.wait(t.reason(), "%s", t.message()));
+    return trouble(view).flatMap(Trouble::await);
   }
 
   /** What people have to do before the users can be as the spec declares them. */
@@ -173,7 +196,7 @@ final class Authentication implements Concern {
       return Optional.of(
           new Trouble(
               LOGIN_REFUSED,
-              "the operator cannot log in: write root's present password to the Secret %s, where you can change it afterwards"
+              "the operator cannot log in: write root's present password to the Secret %s, where you can change it afterwards; if it is lost, kelvin admin reset-root sets another one"
                   .formatted(auth.rootSecret())));
     }
     var unknown = new TreeSet<String>();

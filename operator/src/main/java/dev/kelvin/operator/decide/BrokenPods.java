@@ -38,7 +38,12 @@ final class BrokenPods implements Concern {
    * the operator's own connection.
    */
   private static boolean broken(View view, Pod pod) {
-    if (pod.node().filter(n -> n.state() == State.JOINING && !n.refusal().isEmpty()).isPresent()) {
+    if (pod.node()
+        .filter(
+            n ->
+                n.state() == State.DAMAGED
+                    || (n.state() == State.JOINING && !n.refusal().isEmpty()))
+        .isPresent()) {
       return true;
     }
     return pod.answer() instanceof Answer.Unreachable(var since)
@@ -51,7 +56,7 @@ final class BrokenPods implements Concern {
     if (heard) {
       return false;
     }
-    if (!view.wanted().ephemeral()) {
+    if (!view.losesData(pod.ordinal())) {
       return true;
     }
     if (view.leader().isEmpty()) {

@@ -86,6 +86,7 @@ final class Children implements Concern {
   static int budget(View view) {
     int pods = view.leader().isPresent() ? 0 : size(view);
     int voters = Math.max(Math.max(view.voters().size(), view.goal()), pods);
-    return voters > 1 ? View.majority(voters) : 0;
+    // A drain would take the only volume with it.
+    return voters > 1 || view.losesVolume(0) ? View.majority(voters) : 0;
   }
 }

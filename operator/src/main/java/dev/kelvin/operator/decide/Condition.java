@@ -27,12 +27,16 @@ public record Condition(Type type, boolean holds, String reason, String message)
           Authentication.PASSWORD_MISSING,
           Authentication.LOGIN_REFUSED);
 
+  /** With these reasons, the condition Degraded reports that data is in danger. */
+  public static final Set<String> DATA_TROUBLES = Set.of(Repair.DAMAGED, Volumes.BEING_DELETED);
+
   public enum Type {
     READY("Ready"),
     AVAILABLE("Available"),
     PROGRESSING("Progressing"),
     DEGRADED("Degraded"),
-    STALLED("Stalled");
+    STALLED("Stalled"),
+    AT_RISK("AtRisk");
 
     private final String word;
 

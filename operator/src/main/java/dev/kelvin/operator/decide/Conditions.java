@@ -29,6 +29,8 @@ final class Conditions {
           "DataWouldBeLost",
           Refusal.Reason.NAME_TAKEN.word(),
           Volumes.CANNOT_GROW,
+          Repair.DAMAGED,
+          UnusedSnapshot.REASON,
           Certification.UNUSABLE,
           Authentication.PASSWORD_MISSING,
           Authentication.LOGIN_REFUSED);
@@ -45,12 +47,14 @@ final class Conditions {
     var stalled = stalled(view, step);
     var progressing = progressing(view, step, stalled);
     var degraded = degraded(view, step);
+    var risk = Risks.of(view);
     return List.of(
-        ready(done, available, progressing, degraded, stalled),
+        ready(done, available, progressing, degraded, stalled, risk),
         available,
         progressing,
         degraded,
-        stalled);
+        stalled,
+        risk);
   }
 
   /**
@@ -62,10 +66,16 @@ final class Conditions {
       Condition available,
       Condition progressing,
       Condition degraded,
-      Condition stalled) {
+      Condition stalled,
+      Condition risk) {
     if (done && available.holds() && !degraded.holds() && !stalled.holds()) {
       return new Condition(
-          Type.READY, true, "AsSpecified", "the cluster serves, and is as the spec says");
+          Type.READY,
+          true,
+          "AsSpecified",
+          risk.holds()
+              ? "the cluster serves, but " + risk.message()
+              : "the cluster serves, and is as the spec says");
     }
     var why =
         stalled.holds()
@@ -239,6 +249,9 @@ final class Conditions {
           new Trouble(
               "ForeignData", "with data of another cluster: " + String.join(", ", foreign)));
     }
+    troubles.addAll(Volumes.troubles(view));
+
+    Repair.trouble(view).ifPresent(troubles::add);
     Certification.trouble(view).ifPresent(troubles::add);
     Authentication.trouble(view).ifPresent(troubles::add);
     troubles.addAll(Alarms.of(view));

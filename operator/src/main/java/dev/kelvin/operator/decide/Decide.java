@@ -18,20 +18,23 @@ import java.util.Optional;
  *   <li>{@link Children}: creates the StatefulSet, with a pod for every member.
  *   <li>{@link BrokenPods}: replaces pods with an older template that do not work.
  *   <li>{@link QuorumRecovery}: recovers from a lost quorum if the spec asks for it.
+ *   <li>{@link Repair#IMPOSSIBLE}: waits while too many members are damaged.
+ *   <li>{@link UnusedSnapshot}: waits while old volumes are in the way of a restore.
  *   <li>{@link FoundingOnce}: records the founding, marks it and carries it out.
  *   <li>{@link Leadership}: waits while there is no leader.
  *   <li>{@link Authentication}: makes users as the spec declares them, and has clients log in.
+ *   <li>{@link Repair}: removes a damaged member, and has its data set aside.
  *   <li>{@link Membership}: makes every pod below the goal a voter.
  *   <li>{@link Shrinking}: removes the members above the goal.
  *   <li>{@link LeftClaims}: deletes the volume claims of removed members if the spec asks for it.
  *   <li>{@link Volumes}: changes the size of the volumes.
  *   <li>{@link Rollout}: replaces pods with an older template one at a time, the leader's pod last.
  *   <li>{@link Readiness}: waits until every pod is ready.
- *   <li>{@link Volumes#SMALL}: reports volumes that are too small and cannot grow.
  *   <li>{@link Volumes#OWNED}: waits until the owners of the volume claims match the spec.
  *   <li>{@link Certification#MISSING}: waits for the certificates if there are none.
  *   <li>{@link Authentication#MISSING}: waits for passwords, and for nodes that know users.
  *   <li>{@link Children#OTHERS}: waits until all other child objects are written.
+ *   <li>{@link Volumes#SMALL}: reports volumes that are too small.
  * </ol>
  *
  * {@link Volumes} and {@link Rollout} have steps only while theirs is the operation in progress.
@@ -45,20 +48,23 @@ public final class Decide {
           new Children(),
           new BrokenPods(),
           new QuorumRecovery(),
+          Repair.IMPOSSIBLE,
+          new UnusedSnapshot(),
           new FoundingOnce(),
           new Leadership(),
           new Authentication(),
+          new Repair(),
           new Membership(),
           new Shrinking(),
           new LeftClaims(),
           whileInFlight(Kind.RESIZE, new Volumes()),
           whileInFlight(Kind.ROLLOUT, new Rollout()),
           new Readiness(),
-          Volumes.SMALL,
           Volumes.OWNED,
           Certification.MISSING,
           Authentication.MISSING,
-          Children.OTHERS);
+          Children.OTHERS,
+          Volumes.SMALL);
 
   /**
    * The reason to wait of a cluster that matches its spec, except for an upgrade that has to wait.

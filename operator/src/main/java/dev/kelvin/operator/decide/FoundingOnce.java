@@ -115,16 +115,10 @@ final class FoundingOnce implements Concern {
           : bootstrap(view, founder.get(), founding);
     }
     for (var pod : view.facts().pods()) {
-      if (pod.node()
-          .filter(n -> n.state() == NodeStatus.State.REMOVED && n.cluster() == founding.clusterId())
-          .isPresent()) {
-        return View.wait(
-            "PodsStarting",
-            "%s has stopped its member; if a recovery caused this and its survivor is lost, delete this pod and keep its volume",
-            view.pod(pod.ordinal()));
-      }
       // A node that is starting or stopping has data of the cluster too.
-      if (pod.node().filter(n -> n.cluster() != founding.clusterId()).isEmpty()) {
+      if (pod.node()
+          .filter(n -> n.cluster() != founding.clusterId() || n.state() == NodeStatus.State.REMOVED)
+          .isEmpty()) {
         return View.wait(
             "PodsStarting",
             "waiting for %s to answer: data of cluster %s may be there",
@@ -135,10 +129,29 @@ final class FoundingOnce implements Concern {
     return view.facts().pods().size()
             < view.facts().statefulSet().map(StatefulSet::replicas).orElse(0)
         ? View.wait("PodsStarting", "waiting for the pods to be created")
-        : View.wait(
-            "DataGone",
-            "cluster %s was founded, and no pod holds its data: bring the volumes back; or, to begin anew without them, delete the KvCluster and its volume claims and create it again",
-            View.hex(founding.clusterId()));
+        : gone(view, founding);
+  }
+
+  /** Advises to begin anew only if no volume has any data. */
+  private static Optional<Step> gone(View view, Founding founding) {
+    var left =
+        Stream.concat(
+                view.facts().pods().stream()
+                    .filter(p -> p.node().filter(NodeStatus::blank).isEmpty())
+                    .map(Pod::ordinal),
+                view.facts().claims().stream()
+                    .map(Claim::ordinal)
+                    .filter(o -> view.facts().pod(o).isEmpty()))
+            .map(o -> view.wanted().ephemeral() ? view.pod(o) : view.claim(o))
+            .toList();
+    return View.wait(
+        "DataGone",
+        "cluster %s was founded, and no pod runs a member of it: bring the volumes back; %s",
+        View.hex(founding.clusterId()),
+        left.isEmpty()
+            ? "or, to begin anew without them, delete the KvCluster and its volume claims and create it again"
+            : "keep %s, which can hold the last copy; if a recovery has stopped such a member and its survivor is lost, restart its container (kubectl exec POD -- sh -c 'kill 1')"
+                .formatted(String.join(", ", left)));
   }
 
   private static Optional<Step> bootstrap(View view, Pod founder, Founding founding) {
@@ -148,8 +161,12 @@ final class FoundingOnce implements Concern {
     if (lacksSnapshot(view, founder)) {
       return renew(founder);
     }
-    return Optional.of(
-        new Step.Bootstrap(founder.ordinal(), founding, view.wanted().founding().isPresent()));
+    return Authentication.beforeFounding(view)
+        .or(
+            () ->
+                Optional.of(
+                    new Step.Bootstrap(
+                        founder.ordinal(), founding, view.wanted().founding().isPresent())));
   }
 
   /**

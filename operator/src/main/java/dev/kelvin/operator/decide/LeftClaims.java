@@ -15,7 +15,9 @@ final class LeftClaims implements Concern {
   @Override
   public Optional<Step> next(View view) {
     int size = view.facts().statefulSet().map(StatefulSet::replicas).orElse(Integer.MAX_VALUE);
-    if (!view.wanted().deleteClaims() || view.leader().isEmpty()) {
+    if (!view.wanted().deleteClaims()
+        || view.leader().isEmpty()
+        || view.members().stream().anyMatch(m -> view.losesVolume(m.ordinal()))) {
       return Optional.empty();
     }
     return view.facts().claims().stream()

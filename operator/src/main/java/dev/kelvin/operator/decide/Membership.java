@@ -152,7 +152,14 @@ final class Membership implements Concern {
         .filter(p -> p.node().filter(n -> n.state() == State.JOINING).isPresent())
         .filter(p -> p.ordinal() < view.goal() || view.memberAt(p.ordinal()).isEmpty())
         .findFirst()
-        .flatMap(p -> awaitJoin(view.pod(p.ordinal()), p.node().orElseThrow()));
+        .flatMap(p -> goOnJoining(view, p, p.node().orElseThrow()));
+  }
+
+  /** A node shows the token that came with its call, and that one can have been replaced. */
+  private static Optional<Step> goOnJoining(View view, Pod pod, NodeStatus node) {
+    return node.refusal().contains("authentication is on") && pod.ordinal() < view.goal()
+        ? Optional.of(joining(view, pod, node))
+        : awaitJoin(view.pod(pod.ordinal()), node);
   }
 
   private static Optional<Step> awaitJoin(String name, NodeStatus node) {
@@ -194,7 +201,7 @@ final class Membership implements Concern {
         if (node.filter(view::isForeign).isPresent()) {
           return View.wait(
               "ForeignData",
-              "%s holds data of cluster %s, not of %s: delete its volume claim and the pod if they are not needed any more",
+              "%s holds data of cluster %s, not of %s: it can be the last copy of that cluster, so copy what you need before you delete its volume claim and the pod",
               name,
               View.hex(node.get().cluster()),
               View.hex(view.cluster()));

@@ -57,7 +57,7 @@ final class Operations {
   private static boolean needsMoreMembers(View view, Operation operation) {
     return operation.kind() == Kind.ROLLOUT
         && operation.members() == 1
-        && view.wanted().ephemeral()
+        && view.losesData(0)
         && view.wanted().replicas() > 1;
   }
 
@@ -124,8 +124,8 @@ final class Operations {
   }
 
   /**
-   * The ordinal of a member that is being replaced. This lasts from when its disk is seen empty
-   * until its pod is a voter again.
+   * The ordinal of a member that is being replaced. This lasts from when its disk is seen empty or
+   * damaged until its pod is a voter again.
    */
   private static Optional<Integer> replacement(View view, int members, Optional<Operation> known) {
     var begun =
@@ -134,23 +134,30 @@ final class Operations {
             .map(o -> Integer.valueOf(o.target().substring(o.target().lastIndexOf('-') + 1)))
             .filter(o -> o < members)
             .filter(o -> view.memberAt(o).filter(m -> !m.learner()).isEmpty());
-    return begun.or(
-        () ->
-            view.facts().pods().stream()
-                .filter(p -> p.ordinal() < members)
-                .filter(
-                    p ->
-                        p.node()
-                            .filter(n -> n.blank())
-                            .filter(
-                                n ->
-                                    view.memberAt(p.ordinal())
-                                        .filter(m -> !m.learner())
-                                        .filter(m -> m.incarnation() != n.incarnation())
-                                        .isPresent())
-                            .isPresent())
-                .map(Pod::ordinal)
-                .findFirst());
+    return begun
+        .or(
+            () ->
+                view.facts().pods().stream()
+                    .filter(p -> p.ordinal() < members)
+                    .filter(
+                        p ->
+                            p.node()
+                                .filter(n -> n.blank())
+                                .filter(
+                                    n ->
+                                        view.memberAt(p.ordinal())
+                                            .filter(m -> !m.learner())
+                                            .filter(m -> m.incarnation() != n.incarnation())
+                                            .isPresent())
+                                .isPresent())
+                    .map(Pod::ordinal)
+                    .findFirst())
+        .or(
+            () ->
+                Repair.damaged(view).stream()
+                    .map(Pod::ordinal)
+                    .filter(o -> o < members && view.serving().isPresent())
+                    .findFirst());
   }
 
   /** A rolling update lasts until every pod has the present template, is ready and is a voter. */

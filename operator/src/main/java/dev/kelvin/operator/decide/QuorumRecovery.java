@@ -96,7 +96,7 @@ final class QuorumRecovery implements Concern {
     if (survivor.isEmpty()) {
       return View.wait(
           WAITS,
-          "recovery %s goes on when %s, member %s, answers; if its disk is lost, delete its volume claim and the pod: this recovery then ends, and another one can name another survivor",
+          "recovery %s goes on when %s, member %s, answers; only if its disk is lost for good, delete its volume claim and the pod: this recovery then ends, and another one can name another survivor",
           recovery.name(),
           view.pod(recovery.survivor()),
           View.hex(recovery.member()));

@@ -87,10 +87,10 @@ final class Rollout implements Concern {
     }
     boolean alone = view.voters().size() == 1;
     if (alone) {
-      return view.wanted().ephemeral()
+      return view.losesData(pod.ordinal())
           ? View.wait(
               "DataWouldBeLost",
-              "%s is the only member and keeps its data in memory of the pod: it can be made anew only with replicas: 3",
+              "%s is the only member and its data would end with the pod: it can be made anew only with replicas: 3",
               name)
           : delete(pod);
     }

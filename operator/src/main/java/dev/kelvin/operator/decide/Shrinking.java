@@ -3,6 +3,7 @@ package dev.kelvin.operator.decide;
 import dev.kelvin.operator.facts.Member;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Removes the members above the goal, the highest ordinal first. If such a member leads, leadership
@@ -22,6 +23,13 @@ final class Shrinking implements Concern {
             .toList();
     if (leaving.isEmpty()) {
       return Optional.empty();
+    }
+    var doomed = IntStream.range(0, view.goal()).filter(view::losesVolume).findFirst();
+    if (doomed.isPresent()) {
+      return View.wait(
+          "DataWouldBeLost",
+          "no member leaves while the volume claim of %s, which is to stay, is being deleted",
+          view.pod(doomed.getAsInt()));
     }
     return leaving.stream()
         .filter(view::mayRemove)

@@ -1,5 +1,6 @@
 package dev.kelvin.operator.decide;
 
+import dev.kelvin.operator.facts.Claim;
 import dev.kelvin.operator.facts.Facts;
 import dev.kelvin.operator.facts.Founding;
 import dev.kelvin.operator.facts.Member;
@@ -281,6 +282,22 @@ final class View {
 
   String pod(int ordinal) {
     return wanted().pod(ordinal);
+  }
+
+  String claim(int ordinal) {
+    return "data-" + pod(ordinal);
+  }
+
+  /**
+   * Whether the volume claim of a pod is being deleted. Kubernetes waits only for the pod's end.
+   */
+  boolean losesVolume(int ordinal) {
+    return facts.claim(ordinal).filter(Claim::deleting).isPresent();
+  }
+
+  /** Whether the data of a pod ends with it. */
+  boolean losesData(int ordinal) {
+    return wanted().ephemeral() || losesVolume(ordinal);
   }
 
   /**

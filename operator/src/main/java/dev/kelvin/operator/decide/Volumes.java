@@ -1,8 +1,11 @@
 package dev.kelvin.operator.decide;
 
+import dev.kelvin.operator.decide.Alarms.Trouble;
 import dev.kelvin.operator.decide.Step.ClaimId;
 import dev.kelvin.operator.facts.Claim;
+import dev.kelvin.operator.facts.Pod;
 import dev.kelvin.operator.facts.StatefulSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -18,8 +21,9 @@ import java.util.stream.Stream;
  */
 final class Volumes implements Concern {
   static final String CANNOT_GROW = "VolumeCannotGrow";
+  static final String BEING_DELETED = "VolumeBeingDeleted";
 
-  /** Reports volumes that are too small and cannot grow, when there is nothing else to do. */
+  /** Reports volumes that are too small, when there is nothing else to do. */
   static final Concern SMALL = Volumes::tooSmall;
 
   /**
@@ -64,13 +68,62 @@ final class Volumes implements Concern {
 
   private static Optional<Step> tooSmall(View view) {
     var small = view.wanted().ephemeral() ? List.<Claim>of() : small(view);
-    if (small.isEmpty()) {
-      return Optional.empty();
+    if (!small.isEmpty()) {
+      return View.wait(
+          CANNOT_GROW,
+          "smaller than storage.size, and the storage class does not allow growth (allowVolumeExpansion): the volumes of %s; new volumes have the new size, so %s",
+          pods(view, small),
+          replacement(view, "claim and pod"));
     }
-    return View.wait(
-        CANNOT_GROW,
-        "smaller than storage.size, and the storage class does not allow growth (allowVolumeExpansion): the volumes of %s; new volumes have the new size, so members can be replaced one at a time by deleting claim and pod",
-        small.stream().map(c -> view.pod(c.ordinal())).collect(Collectors.joining(", ")));
+    var growing =
+        present(view)
+            .filter(c -> c.capacity() > 0 && c.capacity() < view.wanted().volumeBytes())
+            .toList();
+    return growing.isEmpty()
+        ? Optional.empty()
+        : View.wait(
+            "VolumeNotGrown",
+            "the volumes of %s have not grown to storage.size yet; kubectl describe pvc %s shows what their driver does",
+            pods(view, growing),
+            view.claim(growing.getFirst().ordinal()));
+  }
+
+  private static String pods(View view, List<Claim> claims) {
+    return claims.stream().map(c -> view.pod(c.ordinal())).collect(Collectors.joining(", "));
+  }
+
+  /** Advises to delete something only while every member can be missed. */
+  private static String replacement(View view, String what) {
+    if (view.voters().size() >= 3 && view.voters().stream().allMatch(view::healthy)) {
+      return "replace one member by deleting its %s, and read this status again".formatted(what);
+    }
+    return view.wanted().replicas() == 1
+        ? "set replicas: 3 and read this status again; delete nothing before, because the only copy of the data would be lost"
+        : "wait until all members are healthy, and delete nothing before";
+  }
+
+  /** Finds volume claims that keep a pod from running, or that will end with it. */
+  static List<Trouble> troubles(View view) {
+    var troubles = new ArrayList<Trouble>();
+    for (var claim : view.facts().claims()) {
+      var pod = view.facts().pod(claim.ordinal()).filter(p -> !p.deleting());
+      if (claim.deleting() && pod.filter(Pod::started).isPresent()) {
+        troubles.add(
+            new Trouble(
+                BEING_DELETED,
+                "volume claim %s is being deleted, and its data ends with the pod: %s"
+                    .formatted(view.claim(claim.ordinal()), replacement(view, "pod"))));
+      } else if (!claim.deleting()
+          && claim.capacity() == 0
+          && pod.filter(p -> p.trouble().contains("PersistentVolumeClaim")).isPresent()) {
+        troubles.add(
+            new Trouble(
+                Condition.PODS_NOT_RUNNING,
+                "volume claim %s has no volume of its storage class \"%s\" yet; if that class was a mistake and the claim was never meant for existing data, delete the claim and its pod"
+                    .formatted(view.claim(claim.ordinal()), claim.storageClass())));
+      }
+    }
+    return troubles;
   }
 
   /**

@@ -15,6 +15,8 @@ import java.util.Optional;
  *     because a person created the claim
  * @param provided whether somebody else than the controller of the present StatefulSet created the
  *     claim; its volume may have data although its pod has never run
+ * @param inherited whether the claim is of a cluster that an earlier KvCluster has founded
+ * @param storageClass empty if the claim names none
  */
 public record Claim(
     int ordinal,
@@ -25,4 +27,6 @@ public record Claim(
     boolean expandable,
     boolean deleting,
     boolean owned,
-    boolean provided) {}
+    boolean provided,
+    boolean inherited,
+    String storageClass) {}

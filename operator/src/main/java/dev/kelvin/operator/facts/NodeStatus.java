@@ -16,13 +16,15 @@ import java.util.Optional;
  * @param commit index of the last committed entry, as far as the node knows
  * @param lag number of committed entries that the node has not applied yet
  * @param refusal if the node is joining, the last answer of the member that it asked; if it is
- *     waiting, why it could not found a cluster from a snapshot; otherwise empty
+ *     waiting, why it could not found a cluster from a snapshot; if it is damaged, what it has
+ *     found; otherwise empty
  * @param shortOfSpace whether the free space on its disk is below the reserve
  * @param alarms active alarms of the cluster, as of the last entry that the node applied
  * @param silence time since the node last heard from a leader; empty if it never did
  * @param format newest format of log entries that the node can read
  * @param certificates digest of the certificates that the node uses; empty without TLS
  * @param members members as of the last entry that the node applied
+ * @param fillsUp whether the store cannot grow by half before the disk is short of space
  */
 public record NodeStatus(
     State state,
@@ -44,7 +46,8 @@ public record NodeStatus(
     String version,
     int format,
     String certificates,
-    List<Member> members)
+    List<Member> members,
+    boolean fillsUp)
     implements Answer {
   /**
    * An alarm. It is active until somebody disarms it.
@@ -64,6 +67,7 @@ public record NodeStatus(
     LEARNER,
     VOTER,
     REMOVED,
+    DAMAGED,
     STOPPING
   }
 

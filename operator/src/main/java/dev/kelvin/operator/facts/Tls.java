@@ -16,6 +16,7 @@ import java.util.Set;
  * @param source what new certificates are made from; empty if it cannot be used
  * @param issued the certificates that nodes and applications get; empty if there are none
  * @param inUse whether all nodes with TLS that answer use the issued certificates
+ * @param sharedIssuer whether every namespace can get certificates of the cluster's CA
  */
 public record Tls(
     Mode wanted,
@@ -25,12 +26,14 @@ public record Tls(
     String trouble,
     Optional<Certificates> source,
     Optional<Certificates> issued,
-    boolean inUse) {
+    boolean inUse,
+    boolean sharedIssuer) {
   private static final Duration MONTH = Duration.ofDays(30);
 
   /** No TLS, and nothing that remains of it. */
   public static final Tls NONE =
-      new Tls(Mode.OFF, Mode.OFF, Set.of(), false, "", Optional.empty(), Optional.empty(), true);
+      new Tls(
+          Mode.OFF, Mode.OFF, Set.of(), false, "", Optional.empty(), Optional.empty(), true, false);
 
   /** Which connections a node takes. */
   public enum Mode {

@@ -9,6 +9,7 @@ import dev.kelvin.proto.care.StatusResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Translates the answers of nodes into facts. */
 public final class Nodes {
@@ -38,7 +39,10 @@ public final class Nodes {
         status.getLag(),
         status.getLastTerm(),
         status.getLastIndex(),
-        status.getJoinRefusal().isEmpty() ? status.getRestoreRefusal() : status.getJoinRefusal(),
+        Stream.of(status.getDamage(), status.getJoinRefusal())
+            .filter(text -> !text.isEmpty())
+            .findFirst()
+            .orElse(status.getRestoreRefusal()),
         status.getShortOfSpace(),
         status.getAlarmsList().stream()
             .map(a -> new NodeStatus.Alarm(a.getMemberId(), a.getType()))
@@ -49,7 +53,9 @@ public final class Nodes {
         status.getVersion(),
         status.getFormat(),
         status.getCertificates(),
-        status.getMembersList().stream().map(m -> member(names, m)).toList());
+        status.getMembersList().stream().map(m -> member(names, m)).toList(),
+        status.getDiskSize() > 0
+            && status.getDiskFree() - status.getDiskReserveBytes() < status.getStoreSize() / 2);
   }
 
   private static Optional<NodeStatus.State> state(State state) {
@@ -62,6 +68,7 @@ public final class Nodes {
           case LEARNER -> NodeStatus.State.LEARNER;
           case VOTER -> NodeStatus.State.VOTER;
           case REMOVED -> NodeStatus.State.REMOVED;
+          case DAMAGED -> NodeStatus.State.DAMAGED;
           case STOPPING -> NodeStatus.State.STOPPING;
           case STATE_UNSPECIFIED, UNRECOGNIZED -> null;
         });

@@ -279,7 +279,9 @@ public record Observation(
                     statefulSet == null
                         || !isWatched(claim)
                         || Children.isOwned(cluster, statefulSet, claim),
-                    isProvided(claim)));
+                    isProvided(claim),
+                    isInherited(claim),
+                    Objects.requireNonNullElse(claim.getSpec().getStorageClassName(), "")));
   }
 
   /**
@@ -290,6 +292,14 @@ public record Observation(
     return !isWatched(claim)
         || claim.getSpec().getDataSourceRef() != null
         || (statefulSet != null && created(claim).isBefore(created(statefulSet)));
+  }
+
+  private boolean isInherited(PersistentVolumeClaim claim) {
+    return annotation(claim, Names.FOUNDING).isPresent()
+        && created(claim).isBefore(created(cluster))
+        && annotation(claim, Names.FOUNDER)
+            .filter(cluster.getMetadata().getUid()::equals)
+            .isEmpty();
   }
 
   private static Instant created(HasMetadata object) {

@@ -6,6 +6,7 @@ import dev.kelvin.operator.children.Children;
 import dev.kelvin.operator.children.Effective;
 import dev.kelvin.operator.children.Names;
 import dev.kelvin.operator.children.PodTls;
+import dev.kelvin.operator.crd.IssuerReference;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.facts.NodeStatus;
 import dev.kelvin.operator.facts.Tls;
@@ -46,7 +47,12 @@ final class TlsFacts {
         source.map(files -> source(files, secrets.authorities(), secrets.marks(cluster))),
         CertificateFiles.usable(secrets.nodes())
             .map(files -> issued(files, secrets, effective.certificate().isEmpty())),
-        areInUse(seen));
+        areInUse(seen),
+        effective
+            .issuer()
+            .map(IssuerReference::kind)
+            .filter(kind -> kind.endsWith("ClusterIssuer"))
+            .isPresent());
   }
 
   /** The reason why the operator must not write a Secret; empty if it may write all of them. */

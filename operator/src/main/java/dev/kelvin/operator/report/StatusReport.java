@@ -100,7 +100,7 @@ public final class StatusReport {
                         switch (type) {
                           case READY, PROGRESSING -> "False";
                           case DEGRADED, STALLED -> "True";
-                          case AVAILABLE -> "Unknown";
+                          case AVAILABLE, AT_RISK -> "Unknown";
                         },
                         reason,
                         message,

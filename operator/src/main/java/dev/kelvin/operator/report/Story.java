@@ -8,6 +8,7 @@ import dev.kelvin.operator.facts.Founding;
 import dev.kelvin.operator.facts.Recovery;
 import dev.kelvin.operator.facts.Wanted;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The content of an event about a cluster. Read in order, the events tell what happened to it.
@@ -103,8 +104,8 @@ public record Story(String reason, String message, boolean warning) {
   }
 
   /**
-   * The event about a condition. There is one if writes of clients are or may be refused, or if
-   * Kubernetes refuses something that the cluster needs.
+   * The event about a condition. There is one if writes of clients are or may be refused, if data
+   * is in danger, or if Kubernetes refuses something that the cluster needs.
    *
    * @param before the present status, or null
    * @return empty if the status already has this reason, or if the condition causes no event
@@ -118,11 +119,11 @@ public record Story(String reason, String message, boolean warning) {
                     c ->
                         c.getType().equals(condition.type().word())
                             && c.getReason().equals(condition.reason()));
-    return condition.type() == Condition.Type.DEGRADED
-            && condition.holds()
-            && (Alarms.REASONS.contains(condition.reason())
-                || Condition.REFUSALS.contains(condition.reason()))
-            && !known
+    boolean serious =
+        condition.type() == Condition.Type.DEGRADED
+            && Stream.of(Alarms.REASONS, Condition.REFUSALS, Condition.DATA_TROUBLES)
+                .anyMatch(reasons -> reasons.contains(condition.reason()));
+    return (serious || condition.type() == Condition.Type.AT_RISK) && condition.holds() && !known
         ? Optional.of(new Story(condition.reason(), condition.message(), true))
         : Optional.empty();
   }

@@ -16,12 +16,12 @@ import dev.kelvin.operator.observe.AuthReading;
 import dev.kelvin.operator.observe.Observation;
 import dev.kelvin.operator.observe.Secrets;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,6 +93,10 @@ class ObjectsTest {
         """
             .formatted(ordinal, ordinal, role == null ? "" : ", kelvin.dev/role: " + role),
         Pod.class);
+  }
+
+  private static Secret certificate(Observation seen) {
+    return Children.certificate(seen.cluster(), "demo-node-tls", Map.of(), Map.of());
   }
 
   private Asked only() {
@@ -171,6 +175,7 @@ class ObjectsTest {
     api.writes.clear();
 
     objects.apply(seen(""), new Shape(3, 1 << 30));
+    assertEquals("demo-peer-token", api.writes.removeFirst().body().at("/metadata/name").asText());
     var set = only();
     assertTrue(set.query().contains("fieldManager=" + Objects.BUILDER), set::query);
     assertTrue(set.query().contains("force=true"), set::query);
@@ -195,7 +200,7 @@ class ObjectsTest {
   void aSecretIsWrittenOnlyAsItWasSeen() {
     var path = "/api/v1/namespaces/shop/secrets";
     var seen = seen("");
-    var made = Issuance.authority(seen, Instant.EPOCH);
+    var made = certificate(seen);
     objects.write(seen, made);
     assertEquals("POST " + path, only().toString(), "not if there is one by now");
     api.writes.clear();
@@ -206,19 +211,19 @@ class ObjectsTest {
             .withResourceVersion("7")
             .endMetadata();
     var secrets = new Secrets(read.build(), null, null, null, false, Optional.empty());
-    objects.write(seen(secrets, ""), Issuance.authority(seen, Instant.EPOCH));
-    assertEquals("PATCH " + path + "/demo-ca-tls", only().toString());
+    objects.write(seen(secrets, ""), certificate(seen));
+    assertEquals("PATCH " + path + "/demo-node-tls", only().toString());
     assertEquals("7", only().body().at("/metadata/resourceVersion").asText());
     assertEquals("u-1", only().body().at("/metadata/ownerReferences/0/uid").asText());
   }
 
-  /** As after a restore from a backup. OpenShift would refuse the write, and so every renewal. */
+  /** As after a restore from a backup. */
   @Test
   void aSecretWithoutAnOwnerGetsNone() {
-    var read = Issuance.authority(seen(""), Instant.EPOCH);
+    var read = certificate(seen(""));
     read.getMetadata().setOwnerReferences(List.of());
     var seen = seen(new Secrets(read, null, null, null, false, Optional.empty()), "");
-    objects.write(seen, Issuance.authority(seen, Instant.EPOCH));
+    objects.write(seen, certificate(seen));
     assertFalse(only().body().get("metadata").has("ownerReferences"));
   }
 

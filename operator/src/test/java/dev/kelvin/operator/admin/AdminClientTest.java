@@ -173,7 +173,7 @@ class AdminClientTest {
 
   @Test
   void requestsArriveUnchanged() throws Exception {
-    client.bootstrap(address, -7, 1000, Optional.empty());
+    client.bootstrap(address, -7, 1000, Optional.empty(), "");
     client.join(address, 1000, List.of("a:2380", "b:2380"));
     client.promote(address, 7, 12);
     client.transfer(address, 7, 13);

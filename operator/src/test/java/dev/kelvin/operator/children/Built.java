@@ -57,7 +57,7 @@ final class Built {
 
   static Map<String, String> environment(String spec) {
     return pod(spec).getContainers().getFirst().getEnv().stream()
-        .filter(e -> e.getValue() != null)
+        .filter(e -> e.getValue() != null && !e.getName().startsWith("OPTIONAL_"))
         .collect(Collectors.toMap(EnvVar::getName, EnvVar::getValue));
   }
 

@@ -96,4 +96,16 @@ class PolicyTest {
     assertTrue(Policy.isOpen(kept), "also in the next round");
     assertFalse(Policy.isOpen(one(NetworkPolicy.class, "demo-peers", "{}")));
   }
+
+  @Test
+  void prometheusReachesOnlyThePortForMetrics() {
+    var rules = ingress("{metrics: {from: [{namespaceSelector: {matchLabels: {a: b}}}]}}", false);
+    assertEquals(ingress("{}", false).getFirst().getFrom(), rules.getFirst().getFrom());
+    assertEquals(
+        Map.of("a", "b"),
+        rules.getLast().getFrom().getFirst().getNamespaceSelector().getMatchLabels());
+    assertEquals(
+        List.of("metrics"),
+        rules.getLast().getPorts().stream().map(p -> p.getPort().getStrVal()).toList());
+  }
 }

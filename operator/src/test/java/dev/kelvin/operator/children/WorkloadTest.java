@@ -195,7 +195,7 @@ class WorkloadTest {
     assertEquals(
         List.of("kelvin", "backup"), pod.getContainers().stream().map(Container::getName).toList());
     assertEquals(
-        List.of("/var/lib/kelvin", "/tmp", "/certificates"),
+        List.of("/var/lib/kelvin", "/tmp", "/etc/kelvin-peer-token", "/certificates"),
         pod.getContainers().getFirst().getVolumeMounts().stream()
             .map(VolumeMount::getMountPath)
             .toList());

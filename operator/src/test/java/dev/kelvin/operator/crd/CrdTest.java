@@ -47,6 +47,7 @@ class CrdTest {
           "spec.pod.securityContext",
           "spec.pod.containerSecurityContext",
           "spec.network.from",
+          "spec.metrics.from",
           "status.conditions");
 
   private static CustomResourceDefinition crd;

@@ -42,7 +42,8 @@ class CertificationTest {
         "",
         Optional.ofNullable(source),
         Optional.ofNullable(issued),
-        inUse);
+        inUse,
+        false);
   }
 
   private static Given given(Tls tls) {
@@ -74,6 +75,7 @@ class CertificationTest {
             "",
             Optional.of(fresh("a")),
             Optional.of(fresh("a")),
+            false,
             false);
     assertEquals(new Step.ApplyChildren(3, 10, false, Mode.REQUIRED), given.step());
   }
@@ -106,7 +108,8 @@ class CertificationTest {
             "",
             Optional.of(fresh("a")),
             Optional.of(fresh("a")),
-            true);
+            true,
+            false);
     assertFalse(given.step() instanceof Step.ApplyChildren, given.step()::toString);
   }
 
@@ -122,7 +125,8 @@ class CertificationTest {
                 "",
                 Optional.of(fresh("a")),
                 Optional.of(fresh("a")),
-                true));
+                true,
+                false));
     given.set = false;
     assertEquals(new Step.ApplyChildren(3, 10, false, Mode.OPTIONAL), given.step());
   }
@@ -163,7 +167,15 @@ class CertificationTest {
     var mode = Mode.REQUIRED;
     return given(
         new Tls(
-            mode, mode, Set.of(mode), false, "", Optional.of(source), Optional.of(issued), inUse));
+            mode,
+            mode,
+            Set.of(mode),
+            false,
+            "",
+            Optional.of(source),
+            Optional.of(issued),
+            inUse,
+            false));
   }
 
   @Test
@@ -234,6 +246,7 @@ class CertificationTest {
                 "Secret demo-ca-tls is somebody else's",
                 Optional.empty(),
                 Optional.empty(),
+                false,
                 false));
     assertEquals("CertificatesUnusable", given.waits());
     assertTrue(given.condition(Type.STALLED).holds());

@@ -76,7 +76,8 @@ class FoundingTest {
     var given = Given.unfounded(3);
     given.pod(2).down();
     given.pod(2).started = false;
-    given.claims.put(2, new Claim(2, "copy", Optional.empty(), 10, 10, true, false, true, true));
+    given.claims.put(
+        2, new Claim(2, "copy", Optional.empty(), 10, 10, true, false, true, true, false, ""));
     assertEquals("PodsStarting", given.waits());
     given.pod(2).unreachable = null;
     assertEquals(new Step.RecordFounding(FRESH), given.step());
@@ -144,7 +145,7 @@ class FoundingTest {
     given.pod(0).blank(5555);
     assertEquals("DataGone", given.waits());
     var degraded = given.condition(Condition.Type.DEGRADED);
-    assertTrue(degraded.message().contains("no pod holds its data"), degraded.message());
+    assertTrue(degraded.message().contains("no pod runs a member of it"), degraded.message());
     assertEquals("NoMemberAnswers", given.condition(Condition.Type.AVAILABLE).reason());
   }
 

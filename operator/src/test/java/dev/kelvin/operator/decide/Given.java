@@ -51,6 +51,7 @@ final class Given {
     long lastIndex = 500;
     String refusal = "";
     boolean shortOfSpace;
+    boolean fillsUp;
 
     private APod(int ordinal) {
       this.ordinal = ordinal;
@@ -143,7 +144,17 @@ final class Given {
 
   static Claim claim(int ordinal, Optional<Founding> founding, long bytes, boolean expandable) {
     return new Claim(
-        ordinal, "claim-" + ordinal, founding, bytes, bytes, expandable, false, true, false);
+        ordinal,
+        "claim-" + ordinal,
+        founding,
+        bytes,
+        bytes,
+        expandable,
+        false,
+        true,
+        false,
+        false,
+        "");
   }
 
   /** A claim that goes by itself, or whose owner is not the one it is to have. */
@@ -157,7 +168,9 @@ final class Given {
         c.expandable(),
         deleting,
         owned,
-        c.provided());
+        c.provided(),
+        false,
+        "");
   }
 
   APod addPod(int ordinal) {
@@ -285,7 +298,8 @@ final class Given {
         "1.2.3",
         format,
         "",
-        blank || p.cluster != CLUSTER ? List.of() : members);
+        blank || p.cluster != CLUSTER ? List.of() : members,
+        p.fillsUp);
   }
 
   /** The step that creates or updates a StatefulSet without snapshot and TLS. */

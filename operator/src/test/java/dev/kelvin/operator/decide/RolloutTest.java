@@ -246,7 +246,8 @@ class RolloutTest {
   void aClaimWithoutAVolumeGrowsWhenItHasOne() {
     var given = Given.cluster(1);
     given.wantedBytes = 20;
-    given.claims.put(0, new Claim(0, "claim-0", given.marked, 10, 0, true, false, true, false));
+    given.claims.put(
+        0, new Claim(0, "claim-0", given.marked, 10, 0, true, false, true, false, false, ""));
     assertEquals(new Step.RenewStatefulSet(), given.step());
     given.volumeBytes = 20;
     assertEquals("AsSpecified", given.waits());

@@ -113,7 +113,9 @@ class BrokenDecisionsTest {
                         c.expandable(),
                         c.deleting(),
                         c.owned(),
-                        c.provided()))
+                        c.provided(),
+                        false,
+                        ""))
             .toList(),
         facts.refusals(),
         facts.unwritten(),
@@ -249,7 +251,8 @@ class BrokenDecisionsTest {
                 n.version(),
                 n.format(),
                 n.certificates(),
-                n.members())
+                n.members(),
+                false)
             : p.answer();
     return new Pod(
         p.ordinal(),

@@ -165,7 +165,9 @@ final class ModelOperator {
                         true,
                         c.deleting,
                         true,
-                        false))
+                        false,
+                        false,
+                        ""))
             .toList(),
         tls(),
         kube.authority,
@@ -186,6 +188,7 @@ final class ModelOperator {
         issued == null
             ? Optional.empty()
             : Optional.of(certificates(issued.trusted(), issued.issuer(), issued.names())),
+        false,
         false);
   }
 
@@ -209,7 +212,15 @@ final class ModelOperator {
                 .flatMap(p -> p.node().stream())
                 .allMatch(n -> n.certificates().equals(version(seen.certificates)));
     return new Tls(
-        t.wanted(), t.template(), t.pods(), t.own(), t.trouble(), t.source(), t.issued(), inUse);
+        t.wanted(),
+        t.template(),
+        t.pods(),
+        t.own(),
+        t.trouble(),
+        t.source(),
+        t.issued(),
+        inUse,
+        false);
   }
 
   private static String version(ModelKube.Certificates certificates) {
@@ -316,7 +327,8 @@ final class ModelOperator {
         "1",
         2,
         version(pod.certificates),
-        List.of());
+        List.of(),
+        false);
   }
 
   private NodeStatus status(ModelPod pod) {
@@ -350,7 +362,8 @@ final class ModelOperator {
         "1",
         2,
         version(pod.certificates),
-        config == null ? List.of() : members(pod, config));
+        config == null ? List.of() : members(pod, config),
+        false);
   }
 
   private static List<Member> members(ModelPod pod, Config config) {

@@ -51,7 +51,8 @@ class StatusReportTest {
           Optional.empty(),
           Optional.of(
               new Tls.Certificates(Set.of("a"), Set.of("a"), "", NOON, NOON.plusSeconds(60))),
-          true);
+          true,
+          false);
 
   private static KvClusterStatus report(boolean available, KvClusterStatus before, Instant now) {
     var facts =

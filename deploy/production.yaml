@@ -1,0 +1,40 @@
+# A cluster for production. It needs three Kubernetes nodes, and the password of its application:
+#   kubectl create secret generic shop-password --from-literal=password="$(openssl rand -hex 24)"
+apiVersion: kelvin.dev/v1alpha1
+kind: KvCluster
+metadata:
+  name: production
+spec:
+  replicas: 3
+  storage:
+    # Take a class of SSDs that allows expansion (storageClassName).
+    size: 20Gi
+  resources:
+    # A limit for the CPU would delay heartbeats.
+    requests: {cpu: 500m, memory: 2Gi}
+    limits: {memory: 2Gi}
+  node:
+    # Watches and reads can go back this far.
+    autoCompactionRetention: 1h
+  pod:
+    # Never two members on one machine. The operator also spreads them over zones, where there are some.
+    affinity:
+      podAntiAffinity:
+        requiredDuringSchedulingIgnoredDuringExecution:
+        - topologyKey: kubernetes.io/hostname
+          labelSelector:
+            matchLabels: {app.kubernetes.io/name: kelvin, app.kubernetes.io/instance: production}
+  tls:
+    # Applications need a password, and ca.crt of the Secret production-client-tls.
+    clientCertificates: None
+  auth:
+    roles:
+    - name: shop
+      permissions: [{access: readwrite, prefix: /shop/}]
+    users:
+    - name: shop
+      roles: [shop]
+      passwordSecret: {name: shop-password}
+  metrics:
+    from:
+    - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}

@@ -1,0 +1,110 @@
+package dev.kelvin.runtime;
+
+import dev.kelvin.error.ApiError;
+import dev.kelvin.peer.DirectStreams;
+import dev.kelvin.peer.PeerCredentials;
+import dev.kelvin.proto.peer.JoinRequest;
+import dev.kelvin.runtime.PeerRights.Level;
+import dev.kelvin.transport.PortTls;
+import io.grpc.Context;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Applies {@link PeerRights} to all single calls of the peer port. The streams of Raft have their
+ * own admission.
+ */
+@NullMarked
+final class PeerGuard implements ServerInterceptor {
+  /** Whether the node that asks to join needs no announcement, because of what it has shown. */
+  static final Context.Key<Boolean> VOUCHED = Context.keyWithDefault("vouched", false);
+
+  private static final int MAX_CHECKS = 256;
+
+  private final PeerRights rights;
+  private final Executor loop;
+  private final Semaphore checks = new Semaphore(MAX_CHECKS);
+
+  /**
+   * @param loop the thread of all calls
+   */
+  PeerGuard(PeerRights rights, Executor loop) {
+    this.rights = rights;
+    this.loop = loop;
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    var service = next.startCall(call, headers);
+    return call.getMethodDescriptor().getType().clientSendsOneMessage()
+        ? new Check<>(call, PeerCredentials.in(headers), service)
+        : service;
+  }
+
+  /** Holds back the end of the request, at which grpc-java calls the service. */
+  private final class Check<Q> extends SimpleForwardingServerCallListener<Q> {
+    private final ServerCall<Q, ?> call;
+    private final PeerCredentials shown;
+    private Level level = Level.OWNER;
+    private Object request = new Object();
+    private boolean join;
+    private List<X509Certificate> chain = List.of();
+
+    Check(ServerCall<Q, ?> call, PeerCredentials shown, ServerCall.Listener<Q> service) {
+      super(service);
+      this.call = call;
+      this.shown = shown;
+    }
+
+    @Override
+    public void onMessage(Q message) {
+      request = message;
+      chain = DirectStreams.readingConnection().map(PortTls::clientCertificate).orElse(List.of());
+      super.onMessage(message);
+    }
+
+    @Override
+    public void onHalfClose() {
+      join = request instanceof JoinRequest;
+      level = join ? Level.MEMBER : rights.level(request);
+      if (rights.hasAtOnce(level, shown)) {
+        proceed(true);
+      } else if (checks.tryAcquire()) {
+        Thread.startVirtualThread(this::check);
+      } else {
+        call.close(
+            Status.RESOURCE_EXHAUSTED.withDescription(ApiError.TOO_MANY_REQUESTS.text()),
+            new Metadata());
+      }
+    }
+
+    private void check() {
+      try {
+        boolean allowed = rights.has(level, shown, chain);
+        loop.execute(() -> proceed(allowed));
+      } finally {
+        checks.release();
+      }
+    }
+
+    private void proceed(boolean allowed) {
+      if (allowed || join) {
+        Context.current()
+            .withValues(VOUCHED, allowed, PeerCredentials.OF_CALL, shown)
+            .run(super::onHalfClose);
+      } else {
+        call.close(rights.refusal(level), new Metadata());
+      }
+    }
+  }
+}

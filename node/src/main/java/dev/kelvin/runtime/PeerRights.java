@@ -1,0 +1,150 @@
+package dev.kelvin.runtime;
+
+import dev.kelvin.auth.PasswordHasher;
+import dev.kelvin.auth.Principal;
+import dev.kelvin.error.ApiError;
+import dev.kelvin.membership.MemberRegistration;
+import dev.kelvin.membership.NodeState;
+import dev.kelvin.peer.PeerAddress;
+import dev.kelvin.peer.PeerCredentials;
+import dev.kelvin.proto.care.AddRequest;
+import dev.kelvin.proto.care.BootstrapRequest;
+import dev.kelvin.proto.care.JoinRequest;
+import dev.kelvin.proto.care.LogLevelRequest;
+import dev.kelvin.proto.care.PromoteRequest;
+import dev.kelvin.proto.care.RemoveRequest;
+import dev.kelvin.proto.care.ResetRootRequest;
+import dev.kelvin.proto.care.StatusRequest;
+import dev.kelvin.proto.care.TransferRequest;
+import dev.kelvin.proto.care.UpdateRequest;
+import dev.kelvin.proto.lease.AskRequest;
+import dev.kelvin.proto.peer.HashRequest;
+import dev.kelvin.proto.peer.PingRequest;
+import dev.kelvin.store.Member;
+import io.grpc.Status;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** Decides who may make which call on the peer port. docs/auth.md has the rules. */
+@NullMarked
+final class PeerRights {
+  /** Who may make a call while the port is locked. Each level includes those after it. */
+  enum Level {
+    EVERYBODY,
+    MEMBER,
+    ADMINISTRATOR,
+    OWNER
+  }
+
+  private static final String FOR_ADMINISTRATORS =
+      "kelvin: this node is locked; give --user with the role root and its password, a node's"
+          + " certificate, or --data-dir on the node's machine. A node with --peer-open asks for none";
+
+  private final NodeView node;
+  private final PasswordHasher passwords;
+  private final PeerCredentials owner;
+
+  PeerRights(NodeView node, PasswordHasher passwords, String ownerToken) {
+    this.node = node;
+    this.passwords = passwords;
+    owner = PeerCredentials.token(ownerToken);
+  }
+
+  /** A node that cannot tell whether its cluster has authentication counts as locked. */
+  boolean isLocked() {
+    var state = node.state();
+    return !node.config.guards().peerOpen()
+        && (state == NodeState.STARTING
+            || state == NodeState.DAMAGED
+            || node.users().enabled()
+            || (node.group().isEmpty() && node.rootHash().isPresent()));
+  }
+
+  /** Returns who may make a request now. Whatever is not listed is for administrators. */
+  Level level(Object request) {
+    var level =
+        switch (request) {
+          case StatusRequest _, PingRequest _ -> Level.EVERYBODY;
+          case LogLevelRequest log when log.getLevel().isEmpty() -> Level.EVERYBODY;
+          // These change nothing at a member.
+          case BootstrapRequest _, JoinRequest _ when node.identity().isMember() -> Level.EVERYBODY;
+          case HashRequest _ -> Level.MEMBER;
+          // As with the streams of Raft, only TLS tells members from others here.
+          case AskRequest _ -> Level.EVERYBODY;
+          case AddRequest add when add.getRouting().getForwarded() -> ofMembers();
+          case PromoteRequest promote when promote.getRouting().getForwarded() -> ofMembers();
+          case RemoveRequest remove when remove.getRouting().getForwarded() -> ofMembers();
+          case UpdateRequest update when update.getRouting().getForwarded() -> ofMembers();
+          // An operator of an earlier release needs this one to take an upgrade back.
+          case TransferRequest _ -> ofMembers();
+          case ResetRootRequest _ -> Level.OWNER;
+          default -> Level.ADMINISTRATOR;
+        };
+    return level == Level.OWNER || isLocked() ? level : Level.EVERYBODY;
+  }
+
+  /** Members of earlier releases cannot show that they are members. */
+  private Level ofMembers() {
+    return MemberRegistration.allShareSecret(node.cluster()) ? Level.MEMBER : Level.EVERYBODY;
+  }
+
+  /** Whether a caller has a level, as far as this takes no time to tell. */
+  boolean hasAtOnce(Level level, PeerCredentials shown) {
+    return level == Level.EVERYBODY
+        || (level == Level.MEMBER && shown.match(node.memberCredentials()))
+        || shown.match(owner);
+  }
+
+  /**
+   * Whether a caller has a level. Reads files, and can wait for the check of a password.
+   *
+   * @param chain the certificate that the port has accepted; empty for none
+   */
+  boolean has(Level level, PeerCredentials shown, List<X509Certificate> chain) {
+    return hasAtOnce(level, shown)
+        || (level != Level.OWNER
+            && (isOfNode(chain)
+                || shown.match(node.peerToken())
+                || shown.hasPassword(this::isRoot)));
+  }
+
+  private boolean isOfNode(List<X509Certificate> chain) {
+    var urls =
+        Stream.concat(
+            Stream.of(List.of(node.config.advertisedAddresses().peerUrl())),
+            node.cluster().members().stream().map(Member::peerUrls));
+    var hosts =
+        urls.flatMap(url -> PeerAddress.first(url).stream()).map(PeerAddress::host).toList();
+    return !chain.isEmpty() && node.config.peerTls().isOfNode(chain, hosts);
+  }
+
+  private boolean isRoot(String user, String password) {
+    var users = node.users();
+    if (!users.enabled() || node.state() == NodeState.STARTING) {
+      return PeerCredentials.password(user, password).match(node.credentials());
+    }
+    return passwords.matches(users, user, password)
+        && users.admin(new Principal(user, users.revision())) == null;
+  }
+
+  /** Whether the options announce a node: it is one of those that form a new cluster. */
+  boolean isInitialMember(List<String> peerUrls) {
+    var cluster = node.cluster();
+    var initial = node.config.initialMembers().stream().map(PeerAddress::authority).toList();
+    return cluster.removed().isEmpty()
+        && cluster.members().size() <= initial.size()
+        && PeerAddress.first(peerUrls).filter(at -> initial.contains(at.authority())).isPresent();
+  }
+
+  Status refusal(Level level) {
+    if (level == Level.OWNER || node.state() == NodeState.DAMAGED) {
+      return Status.PERMISSION_DENIED.withDescription(
+          "kelvin: this needs --data-dir with the data directory of this node");
+    }
+    return node.state() == NodeState.STARTING
+        ? Status.UNAVAILABLE.withDescription(ApiError.STARTING.text())
+        : Status.PERMISSION_DENIED.withDescription(FOR_ADMINISTRATORS);
+  }
+}

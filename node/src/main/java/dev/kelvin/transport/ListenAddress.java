@@ -1,0 +1,24 @@
+package dev.kelvin.transport;
+
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Tells at which of a server's addresses a connection has arrived. */
+@NullMarked
+public final class ListenAddress {
+  private ListenAddress() {}
+
+  /** Whether a connection with this local address was accepted at one of the listening ones. */
+  public static boolean covers(List<InetSocketAddress> listening, SocketAddress local) {
+    return local instanceof InetSocketAddress at
+        && listening.stream()
+            .anyMatch(
+                address ->
+                    address.equals(at)
+                        || (!address.isUnresolved()
+                            && address.getAddress().isAnyLocalAddress()
+                            && address.getPort() == at.getPort()));
+  }
+}

@@ -1,0 +1,369 @@
+package dev.kelvin.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import dev.kelvin.checker.process.FreePorts;
+import dev.kelvin.checker.process.NodeProcess;
+import dev.kelvin.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kelvin.proto.etcdserverpb.PutRequest;
+import grpc.health.v1.HealthGrpc;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServiceDescriptor;
+import io.grpc.Status;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Makes every call on every port of a locked node, as nobody and as an application that has no
+ * right to the key. The calls come from the sources, so a new one fails until it has a rule here.
+ */
+@Tag("beside-others")
+class EveryCallIT {
+  /** Who gets past the guard. */
+  private enum Rule {
+    EVERYBODY,
+    USERS,
+    NEITHER
+  }
+
+  private static final Map<String, Rule> CLIENT_PORT =
+      rules(
+          "Auth/Authenticate Auth/AuthStatus Health/Check Health/Watch",
+          "Cluster/MemberList Lease/LeaseGrant Lease/LeaseTimeToLive Maintenance/Alarm Maintenance/Status",
+          """
+      KV/Range KV/RangeStream KV/Put KV/DeleteRange KV/Txn KV/Compact Watch/Watch
+      KeyValue/Get KeyValue/Set KeyValue/Delete Lease/LeaseRevoke Lease/LeaseKeepAlive Lease/LeaseLeases
+      Cluster/MemberAdd Cluster/MemberRemove Cluster/MemberUpdate Cluster/MemberPromote
+      Maintenance/Defragment Maintenance/Downgrade Maintenance/Hash Maintenance/HashKV
+      Maintenance/MoveLeader Maintenance/Snapshot Lock/Lock Lock/Unlock
+      Election/Campaign Election/Proclaim Election/Leader Election/Observe Election/Resign
+      Auth/AuthEnable Auth/AuthDisable Auth/UserAdd Auth/UserGet Auth/UserList Auth/UserDelete
+      Auth/UserChangePassword Auth/UserGrantRole Auth/UserRevokeRole Auth/RoleAdd Auth/RoleGet
+      Auth/RoleList Auth/RoleDelete Auth/RoleGrantPermission Auth/RoleRevokePermission""");
+
+  /** Bootstrap and Join change nothing at a member. Only TLS guards the last three. */
+  private static final Map<String, Rule> PEER_PORT =
+      rules(
+          """
+      Care/Status Care/Bootstrap Care/Join Peer/Ping
+      Peer/Messages Peer/SendSnapshot LeaseTimes/Ask""",
+          "",
+          """
+      Care/Add Care/Promote Care/Remove Care/Update Care/Transfer Care/Leave Care/SetAside
+      Care/Recover Care/LogLevel Care/ResetRoot Peer/Join Peer/Hash""");
+
+  private static final Map<String, Rule> HTTP_API =
+      rules(
+          "get/livez get/livez/{check} get/readyz get/readyz/{check} get/health get/version get/metrics get/openapi",
+          "",
+          "get/v1/kv delete/v1/kv get/v1/kv/{key} put/v1/kv/{key} delete/v1/kv/{key} get/v1/watch get/v1/watch/{key}");
+
+  /** Each request takes the fields that it has. The key is "k", with lease 7. */
+  private static final String FIELDS =
+      """
+      {"key": "aw==", "name": "aw==", "lease": 7, "ID": 7, "TTL": 600, "compare": [{"key": "aw=="}],
+       "create_request": {"key": "aw=="}, "leader": {"name": "aw==", "key": "aw==", "rev": 1, "lease": 7},
+       "peerURLs": ["http://127.0.0.1:1"], "peer_urls": ["http://127.0.0.1:1"], "incarnation": 1, "format": 3,
+       "level": "info", "routing": {"forwarded": true}}""";
+
+  private static final Pattern REFUSAL =
+      Pattern.compile("user name is empty|permission denied|PERMISSION_DENIED|^40[13] ");
+  private static final Path SOURCES = Path.of("src/main/java/dev/kelvin/api");
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private static final int CACHE_PORT = FreePorts.take();
+  private static final int JSON_PORT = FreePorts.take();
+  private static final int METRICS_PORT = FreePorts.take();
+
+  @TempDir static Path dir;
+  private static NodeProcess node;
+  private static String token;
+
+  private static Map<String, Rule> rules(String everybody, String users, String neither) {
+    var rules = new TreeMap<String, Rule>();
+    Map.of(Rule.EVERYBODY, everybody, Rule.USERS, users, Rule.NEITHER, neither)
+        .forEach(
+            (rule, calls) ->
+                Pattern.compile("\\S+")
+                    .matcher(calls)
+                    .results()
+                    .forEach(call -> rules.put(call.group(), rule)));
+    return rules;
+  }
+
+  @BeforeAll
+  static void start() {
+    node = new NodeProcess(dir, "n1");
+    node.start(
+            "--bootstrap",
+            "--root-password=secret",
+            "--bcrypt-cost=4",
+            "--cache-user=app",
+            "--listen-cache=127.0.0.1:" + CACHE_PORT,
+            "--listen-json=127.0.0.1:" + JSON_PORT,
+            "--listen-metrics=127.0.0.1:" + METRICS_PORT)
+        .awaitReady();
+    var root = Logins.token(node, "root", "secret");
+    KelvinCommand.of(node).ok("user", "add", "app:pencil", "--user=root:secret");
+    Logins.with(root, node.leases())
+        .leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(600).build());
+    Logins.with(root, node.kv())
+        .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).setLease(7).build());
+    token = Logins.token(node, "app", "pencil");
+  }
+
+  @AfterAll
+  static void stop() {
+    HTTP.shutdownNow();
+    node.close();
+  }
+
+  private static Rule rule(String toNobody, String toApplication) {
+    if (!REFUSAL.matcher(toNobody).find()) {
+      return Rule.EVERYBODY;
+    }
+    return REFUSAL.matcher(toApplication).find() ? Rule.NEITHER : Rule.USERS;
+  }
+
+  private static List<MatchResult> find(String pattern, Path source) throws IOException {
+    return Pattern.compile(pattern).matcher(Files.readString(source)).results().toList();
+  }
+
+  private static Map<String, MethodDescriptor<?, ?>> methods() throws Exception {
+    var services = new ArrayList<>(List.of(HealthGrpc.getServiceDescriptor()));
+    try (var files = Files.newDirectoryStream(Path.of("../api/src/main/proto"))) {
+      for (var file : files) {
+        for (var service : find("(?m)^service (\\w+)", file)) {
+          var name =
+              find("java_package = \"(.*)\"", file).getFirst().group(1)
+                  + "."
+                  + service.group(1)
+                  + "Grpc";
+          services.add(
+              (ServiceDescriptor)
+                  Class.forName(name).getMethod("getServiceDescriptor").invoke(null));
+        }
+      }
+    }
+    var methods = new TreeMap<String, MethodDescriptor<?, ?>>();
+    services.forEach(
+        service ->
+            service
+                .getMethods()
+                .forEach(
+                    method ->
+                        methods.put(method.getFullMethodName().replaceFirst(".*\\.", ""), method)));
+    return methods;
+  }
+
+  private static Message request(MethodDescriptor<?, ?> method) throws IOException {
+    var request = ((Message) method.parseRequest(InputStream.nullInputStream())).toBuilder();
+    JsonFormat.parser().ignoringUnknownFields().merge(FIELDS, request);
+    return request.build();
+  }
+
+  /** Returns the first message or the status. */
+  private static <Q, A> String call(
+      Channel channel, MethodDescriptor<Q, A> method, String authorization) throws Exception {
+    var answer = new CompletableFuture<String>();
+    var call = channel.newCall(method, CallOptions.DEFAULT);
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onMessage(A message) {
+            answer.complete(message.toString());
+          }
+
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            answer.complete(status.toString());
+          }
+        },
+        Logins.headers(authorization));
+    call.request(1);
+    call.sendMessage(method.parseRequest(request(method).toByteString().newInput()));
+    if (method.getType().clientSendsOneMessage()) {
+      call.halfClose();
+    }
+    var text = answer.get(30, TimeUnit.SECONDS);
+    call.cancel("answered", null);
+    return text;
+  }
+
+  private static Map<String, Rule> walk(Channel port, String application) throws Exception {
+    var found = new TreeMap<String, Rule>();
+    for (var method : methods().entrySet()) {
+      var anonymous = call(port, method.getValue(), "");
+      if (!anonymous.contains("UNIMPLEMENTED")) {
+        found.put(method.getKey(), rule(anonymous, call(port, method.getValue(), application)));
+      }
+    }
+    return found;
+  }
+
+  @Test
+  void theClientPort() throws Exception {
+    assertEquals(CLIENT_PORT, walk(node.kv().getChannel(), token));
+  }
+
+  @Test
+  void thePeerPort() throws Exception {
+    var application =
+        "Basic "
+            + Base64.getEncoder().encodeToString("app:pencil".getBytes(StandardCharsets.UTF_8));
+    assertEquals(PEER_PORT, walk(node.care().getChannel(), application));
+  }
+
+  /** Returns the status and the first line. */
+  private static String http(
+      int port, String method, String path, String body, String authorization) throws Exception {
+    var request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+            .timeout(Duration.ofSeconds(30))
+            .method(method.toUpperCase(Locale.ROOT), HttpRequest.BodyPublishers.ofString(body));
+    if (!authorization.isEmpty()) {
+      request.header("Authorization", authorization);
+    }
+    var response = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofLines());
+    try (var lines = response.body()) {
+      return response.statusCode() + " " + lines.findFirst().orElse("");
+    }
+  }
+
+  private static void checkHttp(Rule expected, String method, String path, String body)
+      throws Exception {
+    for (int port : List.of(node.place.clientPort(), node.place.httpPort())) {
+      var anonymous = http(port, method, path, body, "");
+      assertEquals(
+          expected,
+          rule(anonymous, http(port, method, path, body, token)),
+          method + " " + path + ": " + anonymous);
+    }
+    if (path.matches("/v\\d.*")) {
+      assertTrue(
+          http(METRICS_PORT, method, path, body, token).startsWith("404 This port has only"), path);
+    }
+  }
+
+  @Test
+  void theJsonGateway() throws Exception {
+    var methods = methods();
+    var source = SOURCES.resolve("rest/GatewayMethods.java");
+    var routes = find("case \"([^\"]+)\"[^>]*>\\s*(\\w+)Grpc.get(\\w+)Method", source);
+    assertEquals(find("case \"", source).size(), routes.size());
+    assertFalse(routes.isEmpty());
+    for (var route : routes) {
+      var name = route.group(2) + "/" + route.group(3);
+      checkHttp(
+          CLIENT_PORT.get(name),
+          "post",
+          "/v3/" + route.group(1),
+          JsonFormat.printer().print(request(methods.get(name))));
+    }
+  }
+
+  @Test
+  void theHttpApi() throws Exception {
+    var seen = new TreeSet<String>();
+    for (var path :
+        JsonParser.parseString(node.get("/openapi").body())
+            .getAsJsonObject()
+            .getAsJsonObject("paths")
+            .entrySet()) {
+      for (var method : path.getValue().getAsJsonObject().keySet()) {
+        if (!method.equals("parameters")) {
+          var target =
+              path.getKey().replaceFirst("\\{.*", "k").replaceFirst("^/v1/\\w+$", "$0?prefix=k");
+          checkHttp(HTTP_API.get(method + path.getKey()), method, target, "");
+          seen.add(method + path.getKey());
+        }
+      }
+    }
+    assertEquals(HTTP_API.keySet(), seen);
+    assertTrue(http(METRICS_PORT, "get", "/metrics", "", "").startsWith("200 "));
+  }
+
+  private static String exchange(int port, String sent) throws IOException {
+    try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      socket.setSoTimeout(30_000);
+      socket.getOutputStream().write(sent.getBytes(StandardCharsets.ISO_8859_1));
+      socket.shutdownOutput();
+      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+    }
+  }
+
+  @Test
+  void jsonLines() throws Exception {
+    var found = new TreeMap<String, Rule>();
+    for (var constant : Class.forName("dev.kelvin.api.cache.JsonRequest$Op").getEnumConstants()) {
+      var op = constant.toString().toLowerCase(Locale.ROOT);
+      var line =
+          "{\"op\":\"%s\",\"key\":\"k\"%s}\n"
+              .formatted(op, op.equals("put") ? ",\"value\":\"v\"" : "");
+      var login = "{\"op\":\"login\",\"user\":\"app\",\"password\":\"pencil\"}\n";
+      found.put(op, rule(exchange(JSON_PORT, line), exchange(JSON_PORT, login + line)));
+    }
+    assertEquals(rules("", "", "get put delete"), found);
+  }
+
+  @Test
+  void aWebPageGetsNoLineCarriedOut() throws Exception {
+    for (var path : List.of("", "x".repeat(100_000))) {
+      var answers =
+          exchange(
+              JSON_PORT, "POST /" + path + " HTTP/1.1\r\n\r\n{\"op\":\"get\",\"key\":\"k\"}\n");
+      assertEquals(1, answers.lines().count(), answers);
+      assertTrue(answers.contains("send HTTP to the HTTP port"), answers);
+    }
+  }
+
+  /** The fields are a valid SET and GET, and a JOIN that would succeed: of this node itself. */
+  @Test
+  void theCacheProtocolRefusesEveryCommand() throws Exception {
+    var fields =
+        "\2\0\0\0n1"
+            + (char) node.peerAddress().length()
+            + "\0\0\0"
+            + node.peerAddress()
+            + "\0\0\0\0";
+    for (char command = 0; command < 256; command++) {
+      assertEquals(2, exchange(CACHE_PORT, command + fields).charAt(0), "command " + (int) command);
+    }
+  }
+}

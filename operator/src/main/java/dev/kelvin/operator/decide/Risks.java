@@ -1,0 +1,43 @@
+package dev.kelvin.operator.decide;
+
+import dev.kelvin.operator.decide.Alarms.Trouble;
+import dev.kelvin.operator.facts.NodeStatus;
+import java.util.ArrayList;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/** Derives the condition AtRisk: the cluster works, but somebody should act before it does not. */
+@NullMarked
+final class Risks {
+  private Risks() {}
+
+  static Condition of(View view) {
+    var risks = new ArrayList<Trouble>();
+    if (view.facts().tls().sharedIssuer()) {
+      risks.add(
+          new Trouble(
+              "SharedIssuer",
+              "a ClusterIssuer gives every namespace certificates, also those of root and of a node, unless a policy forbids it: use an Issuer with a CA of its own"));
+    }
+    var filling =
+        view.facts().pods().stream()
+            .filter(pod -> pod.node().filter(NodeStatus::fillsUp).isPresent())
+            .map(pod -> view.pod(pod.ordinal()))
+            .toList();
+    if (!filling.isEmpty()) {
+      risks.add(
+          new Trouble(
+              "DiskFillsUp",
+              "the store of %s cannot grow by half before writes are refused: set node.autoCompactionRetention, because all old values stay without compaction, or raise storage.size"
+                  .formatted(String.join(", ", filling))));
+    }
+    UnusedSnapshot.trouble(view).ifPresent(risks::add);
+    return risks.isEmpty()
+        ? new Condition(Condition.Type.AT_RISK, false, "NoRisk", "no risk is known")
+        : new Condition(
+            Condition.Type.AT_RISK,
+            true,
+            risks.getLast().reason(),
+            risks.stream().map(Trouble::message).collect(Collectors.joining("; ")));
+  }
+}
