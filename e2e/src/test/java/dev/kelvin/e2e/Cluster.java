@@ -100,6 +100,18 @@ final class Cluster {
                 && status.condition(type).message.contains(text));
   }
 
+  /**
+   * Waits until the operator has asked for larger volumes, and answers in place of their driver.
+   */
+  void growVolumes(String size) {
+    awaitSaid("Ready", "VolumeNotGrown", "have not grown");
+    for (var pod : pods().keySet()) {
+      scenario.kubectl(
+          "patch pvc data-%s --subresource status -p '{\"status\": {\"capacity\": {\"storage\": \"%s\"}}}'"
+              .formatted(pod, size));
+    }
+  }
+
   String rootPassword() {
     return scenario.kubectl(
         "get secret %s-root --output go-template='{{.data.password | base64decode}}'"

@@ -66,6 +66,7 @@ class OperatorFaultsIT {
 
     forget("ApplyChildren");
     cluster.patch("{\"storage\": {\"size\": \"2Gi\"}}");
+    cluster.growVolumes("2Gi");
     cluster.awaitSettled(1);
     halted("a volume grows", "GrowVolume", "RenewStatefulSet", "ApplyChildren");
 

@@ -86,12 +86,7 @@ class VolumeGrowthIT {
         PATIENCE,
         () -> sizes("grows"),
         s -> s.values().stream().noneMatch(small::containsValue));
-    awaitDriver(cluster);
-    for (var claim : small.keySet()) {
-      SCENARIO.kubectl(
-          "patch pvc %s --subresource status -p '{\"status\": {\"capacity\": {\"storage\": \"2Gi\"}}}'"
-              .formatted(claim));
-    }
+    cluster.growVolumes("2Gi");
     cluster.awaitSettled(3);
     assertTrue(sizes("grows").containsValue(template("grows")), template("grows"));
     assertEquals(pods, cluster.pods());
