@@ -55,6 +55,7 @@ class ArchitectureTest {
           "store",
           "auth",
           "log",
+          "memory",
           "task",
           "meter",
           "raft");

@@ -75,7 +75,7 @@ public record ApiError(int code, String text) {
       new ApiError(
           RESOURCE_EXHAUSTED,
           "kelvin: too many leases and keys with a TTL: let some end,"
-              + " or give all members a larger Java heap (-Xmx)");
+              + " or give all members more memory (--memory)");
   public static final ApiError CORRUPT = new ApiError(DATA_LOSS, "etcdserver: corrupt cluster");
 
   /** etcd has no limit for the number of alarms. */

@@ -59,7 +59,7 @@ final class Failover {
 
   private Result run(int kills) throws InterruptedException {
     var each = new ArrayList<Long>();
-    String prefix = LedgerCommand.ROOT + Long.toString(System.currentTimeMillis(), 36) + "/";
+    String prefix = Ledger.ROOT + Long.toString(System.currentTimeMillis(), 36) + "/";
     var plan = new SteadyWriters.Plan(prefix, LocalCluster.NODES, INTERVAL, ATTEMPT, PATIENCE);
     try (var connections = cluster.connect(LocalCluster.NODES)) {
       try (var _ = new SteadyWriters(plan, connections, this::acknowledged)) {

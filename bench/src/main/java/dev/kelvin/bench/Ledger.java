@@ -15,6 +15,11 @@ import java.util.Map;
  * own key, so that it can be found later.
  */
 final class Ledger implements AutoCloseable {
+  /**
+   * The common prefix of the keys of all ledgers. The file of a ledger contains its complete keys.
+   */
+  static final String ROOT = "ledger/";
+
   private final Writer out;
 
   /** Creates the file, replacing one that exists. */

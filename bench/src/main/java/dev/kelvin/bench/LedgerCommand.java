@@ -11,10 +11,6 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** The command {@code ledger}. It writes while nodes fail, and records the acknowledged writes. */
 final class LedgerCommand {
-  /**
-   * The common prefix of the keys of all ledgers. The file of a ledger contains its complete keys.
-   */
-  static final String ROOT = "ledger/";
 
   static final Command<Bench.Action> COMMAND =
       Command.<Bench.Action>of(
@@ -37,7 +33,7 @@ final class LedgerCommand {
     var acknowledged = new LongAdder();
     var plan =
         new SteadyWriters.Plan(
-            ROOT + Long.toString(System.currentTimeMillis(), 36) + "/",
+            Ledger.ROOT + Long.toString(System.currentTimeMillis(), 36) + "/",
             Bench.atLeast(given, "--writers", 1),
             Duration.ofMillis(given.number("--interval")),
             Duration.ofMillis(given.number("--attempt")),

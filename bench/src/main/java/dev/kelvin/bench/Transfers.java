@@ -45,7 +45,7 @@ final class Transfers {
   static Result run(LocalCluster cluster, int moves) throws InterruptedException {
     var stalls = new ArrayList<Double>();
     var gap = new AtomicReference<>(new SteadyWriters.Gap(System.nanoTime()));
-    String prefix = LedgerCommand.ROOT + Long.toString(System.currentTimeMillis(), 36) + "/";
+    String prefix = Ledger.ROOT + Long.toString(System.currentTimeMillis(), 36) + "/";
     var plan = new SteadyWriters.Plan(prefix, LocalCluster.NODES, INTERVAL, ATTEMPT, ATTEMPT);
     try (var connections = cluster.connect(LocalCluster.NODES);
         var writers =

@@ -34,7 +34,7 @@ final class VerifyCommand {
       throw new UsageException(file + " has no acknowledged write");
     }
     String key = acknowledged.keySet().iterator().next();
-    String prefix = key.substring(0, key.indexOf('/', LedgerCommand.ROOT.length()) + 1);
+    String prefix = key.substring(0, key.indexOf('/', Ledger.ROOT.length()) + 1);
     boolean holds = true;
     try (var connections = servers.connect()) {
       for (int i = 0; i < connections.size(); i++) {

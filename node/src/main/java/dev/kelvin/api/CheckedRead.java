@@ -38,9 +38,4 @@ record CheckedRead(MessageLite request, Exchange exchange, Access access, AuthSt
       exchange.refuse(refusal);
     }
   }
-
-  @Override
-  public boolean takesPieces() {
-    return exchange.takesPieces();
-  }
 }

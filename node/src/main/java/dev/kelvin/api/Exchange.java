@@ -79,13 +79,6 @@ public interface Exchange {
   default void expect(int bytes) {}
 
   /**
-   * Whether the server can send a response in pieces. Other servers must hold the whole response.
-   */
-  default boolean takesPieces() {
-    return false;
-  }
-
-  /**
    * Answers with a response that is read while it is sent.
    *
    * @param answer closed by the server

@@ -84,7 +84,7 @@ public final class Health {
     String trouble = "";
     if (member.isPresent()) {
       try {
-        member.get().reader().range(SOME_KEY, true);
+        member.get().reader().lookup(SOME_KEY);
       } catch (RuntimeException e) {
         trouble = "the store does not answer: " + e.getMessage();
       }

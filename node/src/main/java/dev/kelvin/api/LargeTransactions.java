@@ -1,10 +1,11 @@
 package dev.kelvin.api;
 
 import dev.kelvin.error.ApiError;
+import dev.kelvin.memory.MemoryPlan;
+import dev.kelvin.memory.MemoryPool;
+import dev.kelvin.memory.Pool;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -23,19 +24,19 @@ public final class LargeTransactions {
 
   private final Limits limits;
   private final Duration patience;
-  private final ResponseMemory memory;
+  private final MemoryPool pool;
 
-  public LargeTransactions(Limits limits) {
-    this(limits, limits.heapBytes() / 4, Duration.ofSeconds(20));
+  public LargeTransactions(Limits limits, MemoryPlan memory) {
+    this(limits, memory.pool(Pool.BULK), Duration.ofSeconds(20));
   }
 
   /**
    * @param patience how long a transaction may wait
    */
-  LargeTransactions(Limits limits, long memoryBytes, Duration patience) {
+  LargeTransactions(Limits limits, MemoryPool pool, Duration patience) {
     this.limits = limits;
     this.patience = patience;
-    memory = new ResponseMemory(memoryBytes);
+    this.pool = pool;
   }
 
   /**
@@ -67,44 +68,25 @@ public final class LargeTransactions {
       exchange.refuse(refusal);
       return;
     }
-    long bytes = Math.min(cost.heapBytes(), memory.most());
-    // The queue does not refer to the action, and so does not keep a canceled request.
-    turn(bytes, Math.min(cost.bytes(), MAX_WAITING_BYTES), exchange)
-        .thenAccept(
-            granted -> exchange.executor().execute(() -> begin(granted, bytes, exchange, action)));
-  }
-
-  private void begin(boolean granted, long bytes, Exchange exchange, Consumer<Exchange> action) {
-    if (granted) {
-      action.accept(new HoldingExchange(exchange, () -> memory.giveBack(bytes)));
-    } else {
-      exchange.refuse(ApiError.TOO_MANY_REQUESTS);
-      // Smaller ones may have waited only behind this one.
-      memory.giveBack(0);
-    }
-  }
-
-  /** Completes with whether the bytes were taken. */
-  private CompletableFuture<Boolean> turn(long bytes, int waitingBytes, Exchange exchange) {
-    var turn = new CompletableFuture<Boolean>();
-    exchange.whenAbandoned(() -> turn.complete(false));
-    BooleanSupplier gone =
-        () -> {
-          // Not every server tells at once that a client has canceled.
-          if (exchange.gone()) {
-            turn.complete(false);
+    var memory = pool.reserve();
+    long begun = System.nanoTime();
+    BooleanSupplier late = () -> System.nanoTime() - begun > patience.toNanos();
+    Consumer<Boolean> begin =
+        granted -> {
+          if (granted) {
+            action.accept(new HoldingExchange(exchange, memory));
+            return;
           }
-          return turn.isDone();
-        };
-    Runnable grant =
-        () -> {
-          if (!turn.complete(true)) {
-            memory.giveBack(bytes);
+          if (late.getAsBoolean()) {
+            pool.refused();
           }
+          exchange.refuse(ApiError.TOO_MANY_REQUESTS);
         };
-    if (!memory.take(bytes, waitingBytes, gone, grant)) {
-      turn.complete(false);
-    }
-    return turn.completeOnTimeout(false, patience.toMillis(), TimeUnit.MILLISECONDS);
+    exchange.whenAbandoned(
+        memory.await(
+            cost.heapBytes(),
+            Math.min(cost.bytes(), MAX_WAITING_BYTES),
+            () -> exchange.gone() || late.getAsBoolean(),
+            granted -> exchange.executor().execute(() -> begin.accept(granted))));
   }
 }

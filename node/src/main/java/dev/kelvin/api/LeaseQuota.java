@@ -1,23 +1,27 @@
 package dev.kelvin.api;
 
 import dev.kelvin.error.ApiError;
+import dev.kelvin.memory.MemoryPlan;
+import dev.kelvin.memory.MemoryPool;
+import dev.kelvin.memory.Pool;
 import dev.kelvin.store.CommandKind;
+import dev.kelvin.store.Lease;
 import dev.kelvin.store.Reader;
-import dev.kelvin.task.RepeatedWarning;
-import org.jboss.logging.Logger;
 
 /**
  * Refuses new leases before they fill the heap. Those that are on their way through the log do not
  * count. Any thread.
  */
-final class LeaseQuota {
-  private static final Logger LOG = Logger.getLogger(LeaseQuota.class);
+public final class LeaseQuota {
+  private final MemoryPool pool;
 
-  private final int maxLeases;
-  private final RepeatedWarning warning = new RepeatedWarning();
+  public LeaseQuota(MemoryPlan memory) {
+    pool = memory.pool(Pool.LEASES);
+  }
 
-  LeaseQuota(int maxLeases) {
-    this.maxLeases = maxLeases;
+  /** Returns how many leases fit beside what the other pools hold now. */
+  public long maxLeases() {
+    return (pool.limitBytes() + pool.reserveBytes()) / Lease.HEAP_BYTES;
   }
 
   /** Returns the error if a command would add a lease for which there is no room; or null. */
@@ -25,16 +29,13 @@ final class LeaseQuota {
     if (kind != CommandKind.LEASE_GRANT && kind != CommandKind.TIMED_PUT) {
       return null;
     }
+    long maxLeases = maxLeases();
     // A full cache must not keep out the sessions of locks and elections.
-    int most = kind == CommandKind.TIMED_PUT ? maxLeases - maxLeases / 10 : maxLeases;
+    long most = kind == CommandKind.TIMED_PUT ? maxLeases - maxLeases / 10 : maxLeases;
     if (reader.leaseCount() < most) {
       return null;
     }
-    if (warning.due()) {
-      LOG.warnf(
-          "Refusing new leases or keys with a TTL: there are %d, and the Java heap (-Xmx) allows %d",
-          reader.leaseCount(), most);
-    }
+    pool.refused();
     return ApiError.TOO_MANY_LEASES;
   }
 }

@@ -1,6 +1,7 @@
 package dev.kelvin.api;
 
 import dev.kelvin.error.ApiError;
+import dev.kelvin.memory.Reservation;
 import dev.kelvin.store.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,16 +9,13 @@ import java.util.List;
 
 /**
  * A request whose response was measured before it is built. The data can grow in between, above all
- * on a member that lags. The growth takes memory from a budget until the client has the response.
+ * on a member that lags. The growth is reserved until the client has the response.
  */
 final class MeasuredResponse implements ForwardingExchange {
   private final Exchange exchange;
   private final long measuredBytes;
-  private final MemoryBudget growth;
+  private final Reservation growth;
   private final Duration patience;
-
-  /** Bytes that were taken from {@link #growth}. Guarded by this. */
-  private long grownBytes;
 
   /** Guarded by this. */
   private boolean answered;
@@ -25,7 +23,7 @@ final class MeasuredResponse implements ForwardingExchange {
   /** What waits until the client has left; null if nothing does. Used only on the executor. */
   private List<Runnable> whenLeft;
 
-  MeasuredResponse(Exchange exchange, long measuredBytes, MemoryBudget growth, Duration patience) {
+  MeasuredResponse(Exchange exchange, long measuredBytes, Reservation growth, Duration patience) {
     this.exchange = exchange;
     this.measuredBytes = measuredBytes;
     this.growth = growth;
@@ -41,23 +39,20 @@ final class MeasuredResponse implements ForwardingExchange {
   public Outcome charge(Outcome outcome) {
     long size = outcome instanceof Outcome.Done(var response) ? response.getSerializedSize() : 0;
     long grown = size - measuredBytes;
-    return grown <= RangeReads.COUNTED_BYTES || take(grown)
+    return grown <= ResponseLimits.FREE_BYTES || take(grown)
         ? outcome
         : new Outcome.Failed(ApiError.ANSWER_TOO_LONG);
   }
 
   /** A write can time out while its response is built. After a full disk, it is built again. */
   private synchronized boolean take(long bytes) {
-    boolean taken = !answered && growth.take(bytes - grownBytes);
-    grownBytes = taken ? bytes : grownBytes;
-    return taken;
+    return !answered && growth.admit(Math.max(0, bytes - growth.bytes()));
   }
 
-  /** Returns the bytes that have to be given back. */
-  private synchronized long answer() {
-    long bytes = answered ? 0 : grownBytes;
+  /** Ends the growth, and returns whether there was any. */
+  private synchronized boolean answer() {
     answered = true;
-    return bytes;
+    return growth.bytes() > 0;
   }
 
   /** Takes several actions. */
@@ -79,16 +74,15 @@ final class MeasuredResponse implements ForwardingExchange {
 
   @Override
   public void done(Outcome outcome) {
-    long bytes = answer();
-    if (bytes > 0) {
-      whenLeft(patience, () -> growth.giveBack(bytes));
+    if (answer()) {
+      whenLeft(patience, growth::close);
     }
     exchange.done(outcome);
   }
 
   @Override
   public void refuse(ApiError error) {
-    growth.giveBack(answer());
+    growth.close();
     exchange.refuse(error);
   }
 }

@@ -1,19 +1,21 @@
 package dev.kelvin.api;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
+import dev.kelvin.memory.MemoryPool;
+import dev.kelvin.memory.Pool;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest.SortTarget;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
-import dev.kelvin.store.Effort;
-import dev.kelvin.store.Outcome;
-import dev.kelvin.store.Reader;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 
 /**
  * Reads a range in parts, each when it is asked for. All parts show the same revision. For a range
@@ -46,26 +48,33 @@ public final class RangePages {
     void end(ApiError error);
   }
 
+  private static final long PART_BYTES = 512 << 10;
+
+  /** The size of parts while memory is scarce, so that many more clients can pause. */
+  private static final long SMALL_PART_BYTES = 32 << 10;
+
   private final RequestHandler requests;
   private final RangeRequest request;
   private final LongFunction<ResponseHeader> header;
   private final Audience audience;
   private final Caller caller;
-  private final PartMemory memory;
+  private final MemoryPool pool;
   private volatile boolean closed;
 
-  /** Size of the part that the client has not received. */
-  private long unreadBytes;
+  /** Gives back the memory of the part that the client has not received. */
+  private Runnable giveBack = () -> {};
 
   /** Revision of the store when the first part was read; 0 before. */
   private long begun;
 
   private long sent;
-
-  /** Null if the range is in the order of its keys. */
-  private SortedRangePages sorted;
-
   private ByteString from;
+
+  /** The last part, while the keys beyond the limit are counted; otherwise null. */
+  private RangeResponse.Builder cut;
+
+  /** The pieces of a long range that is not in the order of its keys; otherwise null. */
+  private StreamedResponse sorted;
 
   /**
    * @param header makes the header of the last part from the revision of the store
@@ -80,7 +89,7 @@ public final class RangePages {
     this.header = header;
     this.audience = audience;
     from = request.getKey();
-    memory = requests.parts();
+    pool = requests.memory().pool(Pool.BULK);
     caller = requests.access().ofStream(audience.caller());
   }
 
@@ -89,139 +98,157 @@ public final class RangePages {
     var error = RequestChecks.stream(request);
     if (error != null) {
       audience.end(error);
-    } else if (request.getSortTarget() != SortTarget.KEY && !request.getCountOnly()) {
-      sorted = new SortedRangePages(header, audience);
-      sorted.begin(requests, request);
-    } else {
-      beginInKeyOrder();
+      return;
     }
-  }
-
-  private void beginInKeyOrder() {
-    audience.limitPause(memory.patience(), memory::exhausted);
-    if (request.getSerializable()) {
+    boolean whole = request.getSortTarget() != SortTarget.KEY || request.getCountOnly();
+    audience.limitPause(requests.ranges().limits().patience(), () -> whole || pool.hasWaiters());
+    if (whole) {
+      requests.range(request, new Part(this::last));
+    } else if (request.getSerializable()) {
       next();
     } else {
-      requests.barrier(
-          new InnerExchange<>(
-              audience.executor(), caller, RangeResponse.class, _ -> {}, audience::end),
-          this::next);
+      requests.barrier(new Read(_ -> {}), this::next);
     }
   }
 
   /** Asks for the next part, after the client has received the last one. */
   public void next() {
+    giveBack.run();
     if (sorted != null) {
-      sorted.next();
-      return;
+      sorted.next(this::piece, () -> audience.end(ApiError.STOPPED));
+    } else {
+      var part = rest().setLimit(request.getLimit() > 0 ? request.getLimit() - sent : 0);
+      read(
+          part,
+          () -> pool.isScarce() ? SMALL_PART_BYTES : PART_BYTES,
+          Pool.BULK,
+          new Part(this::page));
     }
-    giveBackPart();
-    var refusal = requests.access().refusal(request, caller);
-    if (refusal != null) {
-      audience.end(refusal);
-    } else if (!memory.reserve(request.getSerializedSize(), () -> closed, this::readInPool)) {
-      audience.end(ApiError.TOO_MANY_REQUESTS);
-    }
-  }
-
-  /** Any thread. */
-  private void readInPool() {
-    var part =
-        new InnerExchange<>(
-            audience.executor(), caller, RangeResponse.class, this::answered, this::fail);
-    // The response also counts the keys beyond the limit.
-    var effort = request.getCountOnly() || request.getLimit() > 0 ? Effort.LONG : Effort.SHORT;
-    requests.store().resume(effort, part, this::read);
-  }
-
-  private void giveBackPart() {
-    memory.giveBack(unreadBytes);
-    unreadBytes = 0;
   }
 
   /** Ends the range. The audience gets no more parts. */
   public void close() {
     closed = true;
-    giveBackPart();
+    cut = null;
+    giveBack.run();
     if (sorted != null) {
       sorted.close();
     }
   }
 
-  /** Reads a part on a thread of the pool. Nothing else uses this object meanwhile. */
-  private Outcome read(Reader reader) {
-    var part = request.toBuilder().setKey(from);
-    if (request.getCountOnly()) {
-      return reader.range(part.build(), false);
+  private RangeRequest.Builder rest() {
+    return request.toBuilder()
+        .setKey(from)
+        .setRevision(request.getRevision() > 0 ? request.getRevision() : begun);
+  }
+
+  private void read(
+      RangeRequest.Builder part, LongSupplier pageBytes, Pool memory, Exchange exchange) {
+    var access = requests.access();
+    var checked = new CheckedRead(request, exchange, access, access.state());
+    var refusal = access.refusal(request, caller);
+    if (refusal == null) {
+      new RangeRead(requests.ranges(), part.build(), pageBytes, memory, checked).resume();
+    } else {
+      audience.end(refusal);
     }
-    if (begun > 0 && request.getRevision() <= 0) {
-      part.setRevision(begun);
-    }
-    if (request.getLimit() > 0) {
-      part.setLimit(request.getLimit() - sent);
-    }
-    var outcome = reader.page(part.build(), memory.partBytes());
-    return outcome instanceof Outcome.Done(RangeResponse page) && cut(page)
-        ? withRest(reader, part, page)
-        : outcome;
   }
 
-  /** Whether the request's limit ends the range with this part although there are more keys. */
-  private boolean cut(RangeResponse page) {
-    return page.getMore() && sent + count(page) == request.getLimit();
-  }
-
-  /** Returns the number of keys on a page, without the one that follows it. */
-  private static int count(RangeResponse page) {
-    return page.getMore() ? page.getKvsCount() - 1 : page.getKvsCount();
-  }
-
-  /** Adds the number of keys beyond the limit. */
-  private Outcome withRest(Reader reader, RangeRequest.Builder part, RangeResponse page) {
-    long revision = part.getRevision() > 0 ? part.getRevision() : page.getHeader().getRevision();
-    var rest = part.setKey(next(page)).setRevision(revision).setLimit(0).setCountOnly(true);
-    var outcome = reader.range(rest.build(), false);
-    return outcome instanceof Outcome.Done(RangeResponse counted)
-        ? new Outcome.Done(page.toBuilder().setCount(counted.getCount()).build())
-        : outcome;
-  }
-
-  private static ByteString next(RangeResponse page) {
-    return page.getKvs(page.getKvsCount() - 1).getKey();
-  }
-
-  private void fail(ApiError error) {
-    memory.settle(0);
-    audience.end(error);
-  }
-
-  private void answered(RangeResponse page) {
-    if (closed) {
-      memory.settle(0);
-      return;
-    }
-    var refusal = requests.access().refusal(request, caller);
-    if (refusal != null) {
-      fail(refusal);
-      return;
-    }
+  private void page(RangeResponse page) {
     if (begun == 0) {
       begun = page.getHeader().getRevision();
     }
-    boolean cut = cut(page);
-    boolean last = !page.getMore() || cut;
-    int keys = count(page);
+    int keys = page.getKvsCount() - (page.getMore() ? 1 : 0);
     sent += keys;
     var part = RangeResponse.newBuilder().addAllKvs(page.getKvsList().subList(0, keys));
-    if (last) {
-      long count = request.getCountOnly() ? page.getCount() : cut ? sent + page.getCount() : sent;
-      part.setHeader(header.apply(begun)).setMore(cut).setCount(count);
-    } else {
-      from = next(page);
+    if (!page.getMore()) {
+      last(part.setCount(sent).build());
+      return;
     }
-    var built = part.build();
-    unreadBytes = built.getSerializedSize();
-    memory.settle(unreadBytes);
-    audience.part(built, last);
+    from = page.getKvs(keys).getKey();
+    if (sent != request.getLimit()) {
+      audience.part(part.build(), false);
+      return;
+    }
+    // The response also counts the keys beyond the limit.
+    cut = part.setMore(true);
+    read(
+        rest().setLimit(0).setCountOnly(true),
+        () -> 0,
+        Pool.RESPONSES,
+        new Read(beyond -> last(cut.setCount(sent + beyond.getCount()).build())));
+  }
+
+  private void piece(byte[] keys) {
+    if (keys == null) {
+      // The client may never read the end.
+      sorted.close();
+      last(sorted.frame());
+      return;
+    }
+    try {
+      audience.part(RangeResponse.parseFrom(keys), false);
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("a piece that is no range", e);
+    }
+  }
+
+  private void last(RangeResponse part) {
+    if (!closed) {
+      long revision = begun > 0 ? begun : part.getHeader().getRevision();
+      audience.part(part.toBuilder().setHeader(header.apply(revision)).build(), true);
+    }
+  }
+
+  /** A read that ends with the range. */
+  private class Read extends InnerExchange<RangeResponse> {
+    Read(Consumer<RangeResponse> next) {
+      super(
+          audience.executor(),
+          caller,
+          RangeResponse.class,
+          part -> {
+            if (!closed) {
+              next.accept(part);
+            }
+          },
+          audience::end);
+    }
+
+    @Override
+    public boolean gone() {
+      return closed;
+    }
+  }
+
+  /** A read whose response holds its memory until the client has received it. */
+  private final class Part extends Read {
+    Part(Consumer<RangeResponse> next) {
+      super(next);
+    }
+
+    /** Small parts count, too, because a connection can have very many streams. */
+    @Override
+    public int unread() {
+      return ResponseLimits.FREE_BYTES;
+    }
+
+    @Override
+    public void whenLeft(Duration patience, Runnable action) {
+      giveBack = action;
+      if (closed) {
+        close();
+      }
+    }
+
+    @Override
+    public void done(StreamedResponse response) {
+      sorted = response;
+      if (closed) {
+        close();
+      } else {
+        next();
+      }
+    }
   }
 }

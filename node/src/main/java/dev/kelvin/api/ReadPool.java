@@ -14,8 +14,6 @@ import java.util.concurrent.TimeUnit;
  * bounded, and a full queue refuses further tasks.
  */
 public final class ReadPool implements AutoCloseable {
-  /** More threads would take processor time from short reads. */
-  private static final int LONG_THREADS = 2;
 
   private final int queue;
   private final ThreadPoolExecutor briefPool;
@@ -27,7 +25,8 @@ public final class ReadPool implements AutoCloseable {
     this.queue = queue;
     briefPool = pool("brief-read-", threads);
     shortPool = pool("read-", threads);
-    longPool = pool("long-read-", LONG_THREADS);
+    // More threads would take processor time from short reads.
+    longPool = pool("long-read-", Math.max(2, threads / 2));
     wholePool = pool("whole-read-", 1);
   }
 

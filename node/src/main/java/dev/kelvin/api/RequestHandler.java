@@ -3,6 +3,8 @@ package dev.kelvin.api;
 import com.google.protobuf.MessageLite;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Authenticator;
+import dev.kelvin.memory.MemoryPlan;
+import dev.kelvin.memory.Pool;
 import dev.kelvin.proto.etcdserverpb.AlarmRequest;
 import dev.kelvin.proto.etcdserverpb.AlarmResponse;
 import dev.kelvin.proto.etcdserverpb.AlarmType;
@@ -33,22 +35,16 @@ import java.util.function.ToLongFunction;
  * not block.
  */
 public final class RequestHandler {
-  /** Number of the largest requests that can wait until this node knows the latest rights. */
-  private static final int DOUBTFUL_REQUESTS = 32;
 
   private final Node node;
   private final Limits limits;
   private final StoreReads store;
   private final Proposals proposals;
   private final SpaceQuota quota;
-  private final RangeReads ranges;
-  private final PartMemory parts;
+  private final RangeRead.Context ranges;
+  private final WriteResponses responses;
   private final Access access;
-  private final RequestMemory reads;
-  private final RequestMemory writes;
-
-  /** Memory for requests that this node would refuse if it had the latest rights already. */
-  private final MemoryBudget doubtful;
+  private final RequestMemory decoded;
 
   public RequestHandler(
       Node node,
@@ -60,13 +56,11 @@ public final class RequestHandler {
     this.limits = limits;
     store = new StoreReads(node, pool);
     access = new Access(node, authenticator);
-    doubtful = new MemoryBudget(DOUBTFUL_REQUESTS * (long) limits.maxRequestBytes());
-    reads = new RequestMemory(answers.bytes());
-    writes = new RequestMemory(answers.bytes());
+    decoded = new RequestMemory(answers.memory().pool(Pool.REQUESTS));
     quota = new SpaceQuota(node, limits.quotaBytes(), System::nanoTime);
-    proposals = new Proposals(node, access, quota, new LeaseQuota(limits.maxLeases()));
-    ranges = new RangeReads(node, pool, answers, limits.maxRequestBytes());
-    parts = new PartMemory(answers, limits.maxRequestBytes());
+    proposals = new Proposals(node, access, quota, new LeaseQuota(answers.memory()));
+    ranges = new RangeRead.Context(node, pool, answers, limits.maxRequestBytes());
+    responses = new WriteResponses(store, answers);
   }
 
   /** The limits for requests of clients. */
@@ -84,8 +78,12 @@ public final class RequestHandler {
     return store;
   }
 
-  PartMemory parts() {
-    return parts;
+  RangeRead.Context ranges() {
+    return ranges;
+  }
+
+  public MemoryPlan memory() {
+    return ranges.limits().memory();
   }
 
   /**
@@ -97,8 +95,8 @@ public final class RequestHandler {
       action.run();
       return;
     }
-    int bytes = RequestMemory.size(request);
-    if (!doubtful.take(bytes)) {
+    var doubtful = memory().pool(Pool.REQUESTS).reserveSmall();
+    if (!doubtful.admit(RequestMemory.size(request))) {
       exchange.refuse(ApiError.TOO_MANY_REQUESTS);
       return;
     }
@@ -109,11 +107,11 @@ public final class RequestHandler {
             RangeResponse.class,
             _ -> {},
             error -> {
-              doubtful.giveBack(bytes);
+              doubtful.close();
               exchange.refuse(error);
             }),
         () -> {
-          doubtful.giveBack(bytes);
+          doubtful.close();
           Answers.guarded(exchange, () -> runIfAllowed(request, exchange, action));
         });
   }
@@ -145,11 +143,11 @@ public final class RequestHandler {
    * that keeps data until then, beside the proposal, and also if the client is gone.
    */
   public void hold(int keptBytes, Exchange exchange, Consumer<Exchange> action) {
-    writes.hold(keptBytes, exchange, action);
+    decoded.hold(keptBytes, exchange, action);
   }
 
   public void range(RangeRequest request, Exchange exchange) {
-    read(request, exchange, checked -> ranges.read(request, checked));
+    read(request, exchange, checked -> RangeRead.whole(ranges, request, checked));
   }
 
   /** Runs an action at a time at which the client may read the keys. */
@@ -164,7 +162,7 @@ public final class RequestHandler {
     } else if (serializable) {
       checkedRead(request, exchange, action);
     } else {
-      reads.hold(
+      decoded.hold(
           request, exchange, held -> barrier(held, () -> checkedRead(request, held, action)));
     }
   }
@@ -184,12 +182,15 @@ public final class RequestHandler {
   }
 
   /**
-   * Reads the first keys of a range, as {@link Reader#page} describes it.
+   * Reads the first keys of a range, as {@link Reader#cursor} describes it.
    *
    * @param maxBytes the page ends when its keys and values reach this size
    */
   public void page(RangeRequest request, long maxBytes, Exchange exchange) {
-    read(request, exchange, checked -> ranges.page(request, maxBytes, checked));
+    read(
+        request,
+        exchange,
+        checked -> new RangeRead(ranges, request, () -> maxBytes, Pool.RESPONSES, checked).start());
   }
 
   /**
@@ -263,7 +264,7 @@ public final class RequestHandler {
       require(
           request,
           exchange,
-          () -> reads.hold(request, exchange, held -> scan(request, answer, held)));
+          () -> decoded.hold(request, exchange, held -> scan(request, answer, held)));
     } else {
       long cost = quota.on() ? SpaceQuota.cost(request) : 0;
       proposeReading(CommandKind.TXN, request, payload, fault, cost, exchange, answer);
@@ -313,9 +314,9 @@ public final class RequestHandler {
     }
     long length = WriteResponseSizes.shortLength(answer, member.get().reader());
     if (length >= 0) {
-      ranges.reserveShort((int) length, waiting, exchange, write);
+      responses.reserve(length, Effort.BRIEF, waiting, exchange, write);
     } else {
-      ranges.reserve(
+      responses.measure(
           (now, most, effort) -> WriteResponseSizes.length(answer, now, most, effort),
           Effort.BRIEF,
           waiting,
@@ -497,9 +498,9 @@ public final class RequestHandler {
         });
   }
 
-  /** As {@link RangeReads#reserve}. */
+  /** As {@link WriteResponses#measure}. */
   void reserve(ToLongFunction<Reader> length, Exchange exchange, Runnable then) {
-    ranges.reserve(
+    responses.measure(
         (reader, _, _) -> length.applyAsLong(reader), Effort.SHORT, 0, exchange, _ -> then.run());
   }
 }

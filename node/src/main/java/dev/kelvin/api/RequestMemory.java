@@ -2,6 +2,7 @@ package dev.kelvin.api;
 
 import com.google.protobuf.MessageLite;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.memory.MemoryPool;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import java.util.List;
@@ -15,19 +16,16 @@ final class RequestMemory {
   /** Approximate size of the objects for a compare or an operation, and for its response. */
   static final int PART_BYTES = 256;
 
-  /** A request of up to this size takes nothing from the budget. */
+  /** A request of up to this size reserves nothing. */
   private static final int FREE_BYTES = 1024;
 
   /** Larger requests count as this size, so that each can be served if it is the only one. */
   private static final int MAX_BYTES = 4 << 20;
 
-  private final MemoryBudget budget;
+  private final MemoryPool pool;
 
-  /**
-   * @param most bytes
-   */
-  RequestMemory(long most) {
-    budget = new MemoryBudget(Math.max(most, MAX_BYTES));
+  RequestMemory(MemoryPool pool) {
+    this.pool = pool;
   }
 
   /** Approximate size of a decoded request. That of a transaction is many times its bytes. */
@@ -58,8 +56,11 @@ final class RequestMemory {
     int bytes = Math.min(keptBytes, MAX_BYTES);
     if (bytes <= FREE_BYTES) {
       action.accept(exchange);
-    } else if (budget.take(bytes)) {
-      action.accept(new HoldingExchange(exchange, () -> budget.giveBack(bytes)));
+      return;
+    }
+    var memory = pool.reserveSmall();
+    if (memory.admit(bytes)) {
+      action.accept(new HoldingExchange(exchange, memory));
     } else {
       exchange.refuse(ApiError.TOO_MANY_REQUESTS);
     }

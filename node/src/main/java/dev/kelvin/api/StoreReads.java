@@ -35,17 +35,17 @@ final class StoreReads {
 
   /** Answers on a thread of the pool, from the disk. */
   void inPool(Effort effort, Exchange exchange, Function<Reader, Outcome> work) {
-    inPool(task -> pool.offer(effort, task), exchange, work, answer(exchange));
-  }
-
-  /** As {@link #inPool}, for a read that was admitted before. A full queue does not refuse it. */
-  void resume(Effort effort, Exchange exchange, Function<Reader, Outcome> work) {
-    resume(effort, exchange, work, answer(exchange));
+    inPool(effort, exchange, work, answer(exchange));
   }
 
   /**
    * @param then gets the result on the executor of the exchange, and has to answer
    */
+  <T> void inPool(Effort effort, Exchange exchange, Function<Reader, T> work, Consumer<T> then) {
+    inPool(task -> pool.offer(effort, task), exchange, work, then);
+  }
+
+  /** As {@link #inPool}, for a read that was admitted before. A full queue does not refuse it. */
   <T> void resume(Effort effort, Exchange exchange, Function<Reader, T> work, Consumer<T> then) {
     inPool(task -> pool.resume(effort, task), exchange, work, then);
   }

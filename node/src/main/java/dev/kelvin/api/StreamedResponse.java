@@ -1,9 +1,11 @@
 package dev.kelvin.api;
 
+import dev.kelvin.memory.Reservation;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.store.Effort;
+import dev.kelvin.store.Outcome;
+import dev.kelvin.store.RangeCursor;
 import dev.kelvin.store.StoreException;
-import dev.kelvin.store.StreamedRange;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -20,29 +22,34 @@ public final class StreamedResponse implements AutoCloseable {
 
   private static final Logger LOG = Logger.getLogger(StreamedResponse.class);
 
-  private final StreamedRange listing;
+  private final RangeCursor cursor;
   private final ReadPool pool;
   private final Executor executor;
   private final Duration patience;
-  private final Runnable whenClosed;
+  private final Reservation memory;
+  private final RangeResponse frame;
+  private final long bytes;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   StreamedResponse(
-      StreamedRange listing,
+      RangeCursor cursor,
+      long bytes,
       ReadPool pool,
       Executor executor,
       Duration patience,
-      Runnable whenClosed) {
-    this.listing = listing;
+      Reservation memory) {
+    this.cursor = cursor;
     this.pool = pool;
     this.executor = executor;
     this.patience = patience;
-    this.whenClosed = whenClosed;
+    this.memory = memory;
+    this.bytes = bytes;
+    frame = (RangeResponse) ((Outcome.Done) cursor.outcome()).response();
   }
 
   /** Returns the response without its keys. */
   public RangeResponse frame() {
-    return listing.frame();
+    return frame;
   }
 
   /** How long a client may receive nothing before the call is ended. */
@@ -52,7 +59,7 @@ public final class StreamedResponse implements AutoCloseable {
 
   /** Length of all pieces together. */
   public long bytes() {
-    return listing.bytes();
+    return bytes;
   }
 
   /**
@@ -69,9 +76,9 @@ public final class StreamedResponse implements AutoCloseable {
             Effort.LONG,
             () -> {
               try {
-                var piece = listing.next(PIECE);
+                var piece = cursor.next(PIECE);
                 executor.execute(() -> then.accept(piece));
-              } catch (StreamedRange.GoneException | StoreException e) {
+              } catch (RangeCursor.GoneException | StoreException e) {
                 // If the store has failed, the node ends and logs the reason.
                 executor.execute(failed);
               } catch (RuntimeException e) {
@@ -96,7 +103,7 @@ public final class StreamedResponse implements AutoCloseable {
   }
 
   private void end() {
-    listing.close();
-    whenClosed.run();
+    cursor.close();
+    memory.close();
   }
 }

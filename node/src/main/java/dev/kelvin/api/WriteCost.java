@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.memory.MemoryPlan;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import java.io.IOException;
@@ -111,12 +112,12 @@ record WriteCost(int bytes, int parts, int executed, int width) {
       return ApiError.TOO_LARGE;
     }
     // The node needs the other quarter for everything else.
-    long mostBytes = limits.heapBytes() * 3 / 4;
+    long mostBytes = MemoryPlan.PROCESS.heapBytes() * 3 / 4;
     return heapBytes() <= mostBytes
         ? null
         : ApiError.invalidArgument(
             ("the request needs about %d MiB of Java heap, and this node allows %d MiB:"
-                    + " split the request, or give all members a larger heap (-Xmx)")
+                    + " split the request, or give all members more memory (--memory)")
                 .formatted(Math.ceilDiv(heapBytes(), 1 << 20), mostBytes >> 20));
   }
 }

@@ -16,7 +16,7 @@ import java.util.List;
  */
 final class WriteResponseSizes {
   /** Every read counts as at least this size, so that few keys are looked up on an event loop. */
-  static final int LEAST = RangeReads.COUNTED_BYTES / 8;
+  static final int LEAST = ResponseLimits.FREE_BYTES / 8;
 
   private WriteResponseSizes() {}
 
@@ -40,10 +40,10 @@ final class WriteResponseSizes {
    * Returns the length of a response that is certainly short, from memory, without the disk. The
    * reads of both branches count.
    *
-   * @return -1 if the response may be longer than {@link RangeReads#COUNTED_BYTES}
+   * @return -1 if the response may be longer than {@link ResponseLimits#FREE_BYTES}
    */
   static long shortLength(Answer answer, Reader reader) {
-    long most = RangeReads.COUNTED_BYTES;
+    long most = ResponseLimits.FREE_BYTES;
     var known =
         new Measure() {
           long sum;

@@ -74,7 +74,7 @@ final class AotTrainingLoad {
    */
   public static void main(String[] args) {
     var nodes = AotTraining.nodes(List.of(args));
-    Main.logAtOnce(nodes.getLast());
+    EarlyLogs.enable(nodes.getLast());
     var others = new ArrayList<NodeFactory.Running>();
     for (var options : nodes.subList(1, nodes.size())) {
       others.add(NodeStarter.factory().start(options));

@@ -20,7 +20,7 @@ record Launch(Options options, NodeFactory.Running running, Runnable whenServing
   static Launch current() {
     var launch = CURRENT.get();
     if (launch == null) {
-      throw new IllegalStateException("not launched by " + Main.class.getName());
+      throw new IllegalStateException("not launched by the main class");
     }
     return launch;
   }

@@ -1,19 +1,11 @@
 package dev.kelvin.app;
 
-import dev.kelvin.admin.LogLevel;
-import io.quarkus.dev.console.TerminalUtils;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import java.io.PrintWriter;
 import java.security.Security;
 import java.util.Locale;
-import java.util.logging.Formatter;
 import org.jboss.logging.Logger;
-import org.jboss.logmanager.Level;
-import org.jboss.logmanager.LogContext;
-import org.jboss.logmanager.formatters.ColorPatternFormatter;
-import org.jboss.logmanager.formatters.PatternFormatter;
-import org.jboss.logmanager.handlers.ConsoleHandler;
 
 /**
  * The node's program. It parses the options first and starts Quarkus only if a node is to run. So
@@ -21,8 +13,6 @@ import org.jboss.logmanager.handlers.ConsoleHandler;
  */
 @QuarkusMain
 public final class Main {
-  /** The format of log lines, as in application.properties. */
-  private static final String LOG_FORMAT = "%d{yyyy-MM-dd HH:mm:ss.SSS} %-5p [%c{1}] %s%e%n";
 
   private Main() {}
 
@@ -39,6 +29,12 @@ public final class Main {
       System.exit(parsed.exitCode());
     }
     var options = parsed.options().get();
+    try {
+      HeapSize.apply(options);
+    } catch (OptionException e) {
+      err.println("kelvin: " + e.getMessage());
+      System.exit(1);
+    }
     // From here on, System.err does not wait for its reader, as err would.
     LogOutput.install();
     var problem = Ports.problem(options.listenAddresses());
@@ -47,7 +43,7 @@ public final class Main {
       System.exit(1);
     }
     FrameworkSettings.of(options).forEach(System::setProperty);
-    logAtOnce(options);
+    EarlyLogs.enable(options);
     var log = Logger.getLogger(Main.class);
     if (!parsed.warning().isEmpty()) {
       log.warn(parsed.warning());
@@ -64,31 +60,5 @@ public final class Main {
     }
     Launch.set(new Launch(options, running, parsed.whenServing()));
     Quarkus.run();
-  }
-
-  /**
-   * Gives Kelvin's own loggers their level and a handler. Quarkus would keep their lines back until
-   * it has started, and opening a large data directory comes before that.
-   */
-  static void logAtOnce(Options options) {
-    Formatter formatter =
-        options.logFormat() != LogFormat.TEXT
-            ? new JsonLogs(options.logFormat())
-            : TerminalUtils.hasColorSupport()
-                ? new ColorPatternFormatter(LOG_FORMAT)
-                : new PatternFormatter(LOG_FORMAT);
-    var target =
-        options.logToStderr() ? ConsoleHandler.Target.SYSTEM_ERR : ConsoleHandler.Target.SYSTEM_OUT;
-    var output = new ConsoleHandler(target, formatter);
-    var loggers = LogContext.getLogContext();
-    // Until Quarkus has started, libraries would record every detail, even the bytes of messages.
-    loggers.getLogger("").setLevel(Level.INFO);
-    var level = loggers.getLevelForName(options.logLevel().toUpperCase(Locale.ROOT));
-    for (var category : LogLevel.CATEGORIES) {
-      var logger = loggers.getLogger(category);
-      logger.setLevel(level);
-      logger.addHandler(output);
-      logger.setUseParentHandlers(false);
-    }
   }
 }

@@ -5,6 +5,7 @@ import static dev.kelvin.app.Exposition.Type.GAUGE;
 import static dev.kelvin.app.Exposition.Type.HISTOGRAM;
 
 import dev.kelvin.api.EtcdVersion;
+import dev.kelvin.api.LeaseQuota;
 import dev.kelvin.api.Limits;
 import dev.kelvin.api.cache.TcpServers;
 import dev.kelvin.api.etcd.EtcdServer;
@@ -13,6 +14,7 @@ import dev.kelvin.commandline.Version;
 import dev.kelvin.group.MemberMetrics;
 import dev.kelvin.login.Authenticator;
 import dev.kelvin.membership.NodeState;
+import dev.kelvin.memory.MemoryPlan;
 import dev.kelvin.peer.PeerMeter;
 import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.runtime.LocalMember;
@@ -76,6 +78,7 @@ public class Metrics {
     peers(page, node.peerMeters().all());
     CallMetrics.write(page, etcd.calls());
     TcpMetrics.write(page, tcp.meters());
+    MemoryMetrics.write(page, MemoryPlan.PROCESS);
     health(page);
     logins(page);
     certificates(page);
@@ -100,7 +103,10 @@ public class Metrics {
     leases(page, member.metrics());
     page.gauge(
         "kelvin_leases", "Leases, also those of keys with a TTL.", member.reader().leaseCount());
-    page.gauge("kelvin_leases_limit", "Leases that this node's heap allows.", limits.maxLeases());
+    page.gauge(
+        "kelvin_leases_limit",
+        "Leases that this node's heap allows.",
+        new LeaseQuota(MemoryPlan.PROCESS).maxLeases());
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.kelvin.config.AdvertisedAddresses;
 import dev.kelvin.config.DamageSettings;
 import dev.kelvin.config.ReplicationSettings;
 import dev.kelvin.config.StorageSettings;
+import dev.kelvin.memory.MemorySizes;
 import dev.kelvin.store.Restoration;
 import dev.kelvin.store.RevisionBump;
 import dev.kelvin.transport.TlsSettings;
@@ -106,6 +107,7 @@ final class OptionParser {
         limits(),
         get(ServerOption.WATCH_PROGRESS_NOTIFY_INTERVAL, OptionParser::progressInterval),
         autoCompaction(),
+        memory(),
         storage(),
         clientTls,
         peerTls,
@@ -212,10 +214,16 @@ final class OptionParser {
   }
 
   private StorageSettings storage() {
+    // Whoever sets the heap may have left no room for larger caches.
+    var memory =
+        memory()
+            .or(() -> HeapSize.isExplicit() ? Optional.empty() : Optional.of(MemorySizes.detect()));
     return new StorageSettings(
         size(ServerOption.LOG_SEGMENT_SIZE, MIB, GIB),
-        size(ServerOption.STORE_CACHE_SIZE, MIB, 1024 * GIB),
-        size(ServerOption.STORE_MEMTABLE_SIZE, MIB, 64 * GIB),
+        sizeOrAuto(ServerOption.STORE_CACHE_SIZE, MIB, 1024 * GIB)
+            .orElse(memory.map(MemorySizes::blockCacheBytes).orElse(64 * MIB)),
+        sizeOrAuto(ServerOption.STORE_MEMTABLE_SIZE, MIB, 64 * GIB)
+            .orElse(memory.map(MemorySizes::memtableBytes).orElse(64 * MIB)),
         size(ServerOption.DISK_RESERVE, MIB, 1024 * GIB));
   }
 
@@ -294,6 +302,16 @@ final class OptionParser {
       return listening;
     }
     return get(setting, OptionParser::addressOfUrl);
+  }
+
+  private Optional<MemorySizes> memory() {
+    return sizeOrAuto(ServerOption.MEMORY, 256 * MIB, 1024 * GIB).map(MemorySizes::new);
+  }
+
+  private Optional<Long> sizeOrAuto(ServerOption setting, long least, long most) {
+    return values.get(setting).text().equalsIgnoreCase("auto")
+        ? Optional.empty()
+        : Optional.of(size(setting, least, most));
   }
 
   private long size(ServerOption setting, long least, long most) {

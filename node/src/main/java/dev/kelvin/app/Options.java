@@ -8,6 +8,7 @@ import dev.kelvin.config.GuardSettings;
 import dev.kelvin.config.ReplicationSettings;
 import dev.kelvin.config.StorageSettings;
 import dev.kelvin.login.LoginSettings;
+import dev.kelvin.memory.MemorySizes;
 import dev.kelvin.store.Restoration;
 import dev.kelvin.transport.TlsSettings;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import java.util.stream.Collectors;
  *     cluster for them.
  * @param exitWhenRemoved end the process when the node is removed from its cluster, instead of
  *     waiting for an admin command
+ * @param memory empty if the sizes follow the machine
  * @param clientTls for all ports but the one for other nodes; empty if they have no TLS
  * @param peerTls for the port for other nodes; empty if it has no TLS
  * @param cacheUser user whose rights the clients of the cache protocol have; empty for nobody
@@ -51,6 +53,7 @@ public record Options(
     Limits limits,
     Duration watchProgressInterval,
     AutoCompaction autoCompaction,
+    Optional<MemorySizes> memory,
     StorageSettings storage,
     Optional<TlsSettings> clientTls,
     Optional<TlsSettings> peerTls,
@@ -122,6 +125,7 @@ public record Options(
         + storage.logSegmentBytes()
         + " log-retention-size="
         + replication.logRetentionBytes()
+        + memory.map(sizes -> " memory=" + sizes.totalBytes()).orElse("")
         + " store-cache-size="
         + storage.storeCacheBytes()
         + " store-memtable-size="

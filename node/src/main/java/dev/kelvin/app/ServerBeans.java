@@ -14,9 +14,11 @@ import dev.kelvin.api.etcd.ServerAddresses;
 import dev.kelvin.api.etcd.ServiceContext;
 import dev.kelvin.api.etcd.StreamSettings;
 import dev.kelvin.api.rest.GatewayRoutes;
+import dev.kelvin.memory.MemoryPlan;
+import dev.kelvin.memory.ThreadCounts;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.transport.PortTls;
-import io.grpc.Channel;
+import io.netty.channel.local.LocalAddress;
 import io.prometheus.client.CollectorRegistry;
 import io.quarkus.arc.DefaultBean;
 import io.quarkus.arc.Unremovable;
@@ -37,16 +39,7 @@ import org.jboss.logging.Logger;
 public class ServerBeans {
   private static final Logger LOG = Logger.getLogger(ServerBeans.class);
 
-  /**
-   * There may be more of these threads than cores, because reads that miss the cache wait for the
-   * disk.
-   */
-  private static final int READ_THREADS = 4;
-
   private static final int READ_QUEUE = 1024;
-
-  /** With more event loops, each one would only get smaller batches. */
-  private static final int MAX_EVENT_LOOPS = 2;
 
   @Produces
   @Singleton
@@ -59,6 +52,17 @@ public class ServerBeans {
   @Singleton
   Node node(Launch launch) {
     LOG.infof("Options: %s", launch.options().describe());
+    var storage = launch.options().storage();
+    var threads = ThreadCounts.PROCESS;
+    LOG.infof(
+        "Memory in MiB: heap %d (%s), block cache %d, memtables %d; threads: %d event loops, %d readers, %d for the store",
+        MemoryPlan.PROCESS.heapBytes() >> 20,
+        MemoryPlan.PROCESS,
+        storage.storeCacheBytes() >> 20,
+        storage.storeMemtableBytes() >> 20,
+        threads.eventLoops(),
+        threads.readers(),
+        threads.storeJobs());
     return launch.running().node();
   }
 
@@ -88,7 +92,7 @@ public class ServerBeans {
   @Produces
   @Singleton
   ReadPool readPool() {
-    return new ReadPool(READ_THREADS, READ_QUEUE);
+    return new ReadPool(ThreadCounts.PROCESS.readers(), READ_QUEUE);
   }
 
   void close(@Disposes ReadPool pool) {
@@ -124,7 +128,7 @@ public class ServerBeans {
     var streams =
         new StreamSettings(
             options.watchProgressInterval(), options.replication().electionTimeout());
-    return new ServiceContext(node, requests, streams, eventLoops());
+    return new ServiceContext(node, requests, streams, ThreadCounts.PROCESS.eventLoops());
   }
 
   /**
@@ -161,8 +165,8 @@ public class ServerBeans {
   /** For the JSON gateway, which asks for it at its first request. */
   @Produces
   @Singleton
-  Channel innerChannel(EtcdServer etcd) {
-    return etcd.connect();
+  LocalAddress innerAddress(EtcdServer etcd) {
+    return etcd.startInner();
   }
 
   void addGateway(@Observes Router http, GatewayRoutes gateway, Launch launch) {
@@ -175,14 +179,10 @@ public class ServerBeans {
   @Produces
   @Singleton
   TcpServers tcpServers(Node node, RequestHandler requests, PortTls tls) {
-    return new TcpServers(node, requests, tls, eventLoops());
+    return new TcpServers(node, requests, tls, ThreadCounts.PROCESS.eventLoops());
   }
 
   void close(@Disposes TcpServers servers) {
     servers.close();
-  }
-
-  private static int eventLoops() {
-    return Math.min(MAX_EVENT_LOOPS, Runtime.getRuntime().availableProcessors());
   }
 }

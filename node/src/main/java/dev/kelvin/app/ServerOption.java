@@ -145,13 +145,18 @@ enum ServerOption {
       "SIZE",
       "256MiB",
       "Largest size of the Raft log that is kept for members that lag."),
+  MEMORY(
+      "memory",
+      "SIZE",
+      "auto",
+      "Memory of the node, for its heap and its caches. With auto, they follow the container or the machine."),
   STORE_CACHE_SIZE(
       "store-cache-size",
       "SIZE",
-      "64MiB",
+      "auto",
       "Memory for blocks read from the store. Current values take as much again of the Java heap, but at most a quarter of it."),
   STORE_MEMTABLE_SIZE(
-      "store-memtable-size", "SIZE", "64MiB", "Memory for data that the store has not flushed."),
+      "store-memtable-size", "SIZE", "auto", "Memory for data that the store has not flushed."),
   SNAPSHOT_RATE(
       "snapshot-rate",
       "SIZE",

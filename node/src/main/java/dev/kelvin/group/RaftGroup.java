@@ -18,6 +18,8 @@ import dev.kelvin.lease.LeaseForwarder;
 import dev.kelvin.lease.Lessor;
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.log.FileDisk;
+import dev.kelvin.memory.MemoryPlan;
+import dev.kelvin.memory.Pool;
 import dev.kelvin.peer.GrpcTransport;
 import dev.kelvin.peer.MessageDelivery;
 import dev.kelvin.peer.PeerAddress;
@@ -59,7 +61,7 @@ public final class RaftGroup implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger("kelvin.member");
 
   /** Limit on the entries that are read from the log for the store, and for each follower. */
-  private static final long READ_ENTRIES_BYTES = Runtime.getRuntime().maxMemory() / 16;
+  private static final long READ_ENTRIES_BYTES = MemoryPlan.PROCESS.batchBytes();
 
   private final DurableLog log;
   private final Store store;
@@ -169,13 +171,17 @@ public final class RaftGroup implements AutoCloseable {
             defaults.maxUncommittedBytes(),
             Math.min(defaults.maxApplyingBytes(), READ_ENTRIES_BYTES));
     var sizes =
-        ReplicaConfig.defaults(identity.memberId(), Ids.random(), replication.electionTicks());
+        ReplicaConfig.defaults(
+            identity.memberId(),
+            Ids.random(),
+            replication.electionTicks(),
+            MemoryPlan.PROCESS.pool(Pool.WRITES));
     var replicaConfig =
         new ReplicaConfig(
             sizes.member(),
             sizes.incarnation(),
             sizes.maxRequests(),
-            sizes.maxRequestBytes(),
+            sizes.memory(),
             sizes.maxReads(),
             sizes.requestTimeoutTicks(),
             replication.logRetentionBytes(),
@@ -328,6 +334,7 @@ public final class RaftGroup implements AutoCloseable {
     threads.start();
     leaderTasks.every(LeaseForwarder.PERIOD, leases::step);
     leaderTasks.every(LeaseForwarder.PERIOD, compactor::step);
+    leaderTasks.every(LeaseForwarder.PERIOD, watches::fitToMemory);
   }
 
   public Store store() {
@@ -388,6 +395,7 @@ public final class RaftGroup implements AutoCloseable {
     leaderTasks.execute(leaseClient::close);
     leaderTasks.close();
     transport.close();
+    replica.releaseMemory();
     watches.close();
     try {
       store.flush();

@@ -1,37 +1,46 @@
 package dev.kelvin.replica;
 
-import java.util.concurrent.atomic.AtomicLong;
+import dev.kelvin.memory.MemoryPool;
+import dev.kelvin.memory.Reservation;
 
 /**
  * Limits the bytes of a member's own proposals and of forwarded ones together. Neither kind can
  * shut the other out: each can always have a quarter of the limit, or one proposal. Thread-safe.
  */
 final class ProposalMemory {
-  final Share own = new Share();
-  final Share forwarded = new Share();
+  /** More would only wait for their timeout, or be dropped from the queues between members. */
+  private static final long MAX_BYTES = 64 << 20;
 
-  private final long maxBytes;
+  final Share own;
+  final Share forwarded;
 
-  ProposalMemory(long maxBytes) {
-    this.maxBytes = maxBytes;
+  ProposalMemory(MemoryPool pool) {
+    own = new Share(pool.reserve());
+    forwarded = new Share(pool.reserve());
   }
 
-  final class Share {
-    private final AtomicLong bytes = new AtomicLong();
+  void close() {
+    own.memory.close();
+    forwarded.memory.close();
+  }
 
+  record Share(Reservation memory) {
     boolean reserve(int size) {
-      long taken = bytes.addAndGet(size);
-      if (taken <= Math.max(size, maxBytes / 4)
-          || own.bytes.get() + forwarded.bytes.get() <= maxBytes) {
+      var pool = memory.pool();
+      if (pool.usedBytes() + size <= MAX_BYTES && memory.tryGrow(size)) {
         return true;
       }
-      add(-size);
-      return false;
+      if (memory.bytes() + size > Math.max(size, Math.min(MAX_BYTES, pool.limitBytes()) / 4)) {
+        pool.refused();
+        return false;
+      }
+      memory.add(size);
+      return true;
     }
 
     /** Corrects a reservation, or ends it with a negative size. */
     void add(long size) {
-      bytes.addAndGet(size);
+      memory.add(size);
     }
   }
 }

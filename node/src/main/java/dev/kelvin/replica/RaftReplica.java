@@ -31,6 +31,7 @@ public final class RaftReplica implements Replica, Transport.Receiver {
   private final CommandCodec codec;
   private final Mailbox mailbox;
   private final PendingProposals requests;
+  private final ProposalMemory memory;
   private final Reads reads;
   private final ReplicaMeter meter;
   private final RaftLoop raftLoop;
@@ -74,7 +75,7 @@ public final class RaftReplica implements Replica, Transport.Receiver {
             random,
             events);
     mailbox = new Mailbox(config.maxRequests(), config.maxReads());
-    var memory = new ProposalMemory(config.maxRequestBytes());
+    memory = new ProposalMemory(config.memory());
     requests = new PendingProposals(config.maxRequests(), memory.own, config.incarnation());
     meter = new ReplicaMeter(requests::count);
     reads = new Reads(config.maxReads(), random.nextLong(), meter);
@@ -427,5 +428,10 @@ public final class RaftReplica implements Replica, Transport.Receiver {
 
   BackgroundLoop background() {
     return background;
+  }
+
+  /** Gives back the memory of proposals, when the loops have stopped. */
+  public void releaseMemory() {
+    memory.close();
   }
 }

@@ -1,5 +1,7 @@
 package dev.kelvin.replica;
 
+import dev.kelvin.memory.MemoryPool;
+
 /**
  * Limits of a replica.
  *
@@ -7,8 +9,7 @@ package dev.kelvin.replica;
  * @param incarnation random number that identifies this run of the process. The outcomes of
  *     commands from an earlier run are ignored, because no client waits for them any more.
  * @param maxRequests limit on the proposals of clients that are not answered yet; a power of two
- * @param maxRequestBytes limit on the bytes of these proposals, and of those that other members
- *     have forwarded
+ * @param memory has the bytes of these proposals, and of those that other members have forwarded
  * @param maxReads limit on the linearizable reads that are waiting; a power of two
  * @param requestTimeoutTicks time after which a request without outcome fails, in ticks of 10 ms
  * @param maxLogBytes size of the log above which the state machine is flushed and the log is
@@ -21,7 +22,7 @@ public record ReplicaConfig(
     long member,
     long incarnation,
     int maxRequests,
-    long maxRequestBytes,
+    MemoryPool memory,
     int maxReads,
     int requestTimeoutTicks,
     long maxLogBytes,
@@ -30,16 +31,14 @@ public record ReplicaConfig(
   /** This number is so high that in production only the size of the log counts. */
   private static final long KEPT_ENTRIES = 10_000_000;
 
-  private static final long REQUEST_BYTES =
-      Math.min(Runtime.getRuntime().maxMemory() / 4, 64 << 20);
-
   /** Limits for production. The request timeout is etcd's: 5 s plus two election timeouts. */
-  public static ReplicaConfig defaults(long member, long incarnation, int electionTicks) {
+  public static ReplicaConfig defaults(
+      long member, long incarnation, int electionTicks, MemoryPool memory) {
     return new ReplicaConfig(
         member,
         incarnation,
         8192,
-        REQUEST_BYTES,
+        memory,
         16384,
         500 + 2 * electionTicks,
         256L << 20,

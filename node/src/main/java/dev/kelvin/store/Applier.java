@@ -9,6 +9,7 @@ import dev.kelvin.auth.AuthState;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.auth.RequestRights;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.memory.MemoryPlan;
 import dev.kelvin.proto.etcdserverpb.AlarmRequest;
 import dev.kelvin.proto.etcdserverpb.AlarmResponse;
 import dev.kelvin.proto.etcdserverpb.AlarmType;
@@ -55,8 +56,7 @@ final class Applier {
    * propose the request, and admit at most a sixteenth of the heap. So it exceeds this limit only
    * if the data have grown since then.
    */
-  static final long MAX_ANSWER =
-      Math.clamp(Runtime.getRuntime().maxMemory() / 8, 32 << 20, 1 << 30);
+  static final long MAX_ANSWER = Math.clamp(MemoryPlan.PROCESS.heapBytes() / 8, 32 << 20, 1 << 30);
 
   /**
    * Bytes that a request may have, in addition to twice the size of a change, before the change is
@@ -308,10 +308,7 @@ final class Applier {
 
   /** Reads a range in the state that the current request has produced so far. */
   RangeResponse range(RangeRequest request) {
-    var range =
-        answerLeft < 0
-            ? null
-            : Ranges.answer(state, request, revisionSoFar(), answerLeft, Long.MAX_VALUE);
+    var range = answerLeft < 0 ? null : Ranges.answer(state, request, revisionSoFar(), answerLeft);
     if (range == null) {
       answerLeft = -1;
       return RangeResponse.getDefaultInstance();

@@ -49,7 +49,8 @@ final class Checkpoints {
   static OpenStore open(Env env, Snapshot snapshot, StoreConfig config, StoreMeter meter) {
     OpenStore opened;
     try {
-      opened = new OpenStore(Database.open(env, snapshot.path(), config, false), config, meter);
+      opened =
+          new OpenStore(new CachedDatabase(env, snapshot.path(), config, false), config, meter);
     } catch (RocksDBException | RuntimeException e) {
       throw new BadSnapshotException("the snapshot's files cannot be opened", e);
     }

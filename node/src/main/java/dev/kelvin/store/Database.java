@@ -1,10 +1,9 @@
 package dev.kelvin.store;
 
+import dev.kelvin.memory.ThreadCounts;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import org.rocksdb.BlockBasedTableConfig;
@@ -34,7 +33,7 @@ import org.rocksdb.WriteOptions;
  * native object is used after it was closed. Therefore all uses are counted, and {@link #retire}
  * waits for the last one to end.
  */
-final class Database {
+class Database {
   private static final long RETIRED = 1L << 62;
   private static final long LOG_BYTES = 4 << 20;
   private static final long MANIFEST_BYTES = 16 << 20;
@@ -61,28 +60,15 @@ final class Database {
   private final List<ColumnFamilyHandle> families = new ArrayList<>();
   private final SpaceReclaimer reclaim = new SpaceReclaimer();
   private final RocksDB db;
-  private final KeyCounts counts;
-  private final KeyGaps gaps;
-  private final VersionCache versions;
-  private final ListHistory past;
+
   private final AtomicLong uses = new AtomicLong();
   private final CountDownLatch unused = new CountDownLatch(1);
 
-  /**
-   * Long range answers that are being read. Each holds a RocksDB snapshot until it ends, also while
-   * it does not use the database. {@link #retire} ends them.
-   */
-  private final Set<StreamedRange> listings = ConcurrentHashMap.newKeySet();
-
   private volatile boolean flushDue;
 
-  private Database(Env env, String path, StoreConfig config, boolean create)
+  protected Database(Env env, String path, StoreConfig config, boolean create)
       throws RocksDBException {
     this.path = path;
-    counts = new KeyCounts(config.countedKeys());
-    gaps = new KeyGaps(config.skippedRows());
-    past = new ListHistory(config.historyKeys());
-    versions = new VersionCache(config.versionCacheBytes());
     cache = new LRUCache(config.cacheBytes() + config.memtableBytes());
     memtables = new WriteBufferManager(config.memtableBytes(), cache);
     bloom = new BloomFilter(10);
@@ -103,7 +89,7 @@ final class Database {
             // Almost all writes come from the applying thread, so concurrent writes would gain
             // nothing.
             .setAllowConcurrentMemtableWrite(false)
-            .setMaxBackgroundJobs(2)
+            .setMaxBackgroundJobs(ThreadCounts.PROCESS.storeJobs())
             .setMaxOpenFiles(512)
             // By default, RocksDB's info log grows without limit, and its manifest up to 1 GiB.
             .setKeepLogFileNum(2)
@@ -197,22 +183,6 @@ final class Database {
     return families.getLast();
   }
 
-  KeyCounts counts() {
-    return counts;
-  }
-
-  KeyGaps gaps() {
-    return gaps;
-  }
-
-  VersionCache versions() {
-    return versions;
-  }
-
-  ListHistory past() {
-    return past;
-  }
-
   /** Whether {@link #retire} was called. It may still be waiting for uses to end. */
   boolean retired() {
     return uses.get() >= RETIRED;
@@ -237,19 +207,6 @@ final class Database {
     if (uses.decrementAndGet() == RETIRED) {
       unused.countDown();
     }
-  }
-
-  /**
-   * Registers an answer that {@link #retire} ends before it closes the database. Must be called
-   * within a use.
-   */
-  void add(StreamedRange listing) {
-    listings.add(listing);
-  }
-
-  /** Removes an answer that has ended. */
-  void remove(StreamedRange listing) {
-    listings.remove(listing);
   }
 
   /**
@@ -342,7 +299,11 @@ final class Database {
         Thread.currentThread().interrupt();
       }
     }
-    listings.forEach(StreamedRange::end);
+    close();
+  }
+
+  /** Called once, when nobody uses the database any more. */
+  protected void close() {
     families.forEach(ColumnFamilyHandle::close);
     db.close();
     closeCompanions();

@@ -16,7 +16,7 @@ import org.rocksdb.Snapshot;
  * can be used while entries are applied. Without a snapshot, only the applying thread may use it.
  */
 final class DatabaseSource implements Source, AutoCloseable {
-  private final Database database;
+  private final CachedDatabase database;
   private final RocksDB db;
   private final Snapshot snapshot;
   private final ReadOptions options;
@@ -29,7 +29,8 @@ final class DatabaseSource implements Source, AutoCloseable {
   /** Number of keys that this source has scanned in the history. */
   private long historyKeys;
 
-  private DatabaseSource(Database database, KeyCounts.View counts, Snapshot snapshot, Meta meta) {
+  private DatabaseSource(
+      CachedDatabase database, KeyCounts.View counts, Snapshot snapshot, Meta meta) {
     this.database = database;
     this.counts = counts == null ? null : new RangeCount(this, counts);
     db = database.db();
@@ -43,7 +44,7 @@ final class DatabaseSource implements Source, AutoCloseable {
   }
 
   /** The current state. Later writes do not change it. */
-  static DatabaseSource snapshot(Database database) {
+  static DatabaseSource snapshot(CachedDatabase database) {
     return new DatabaseSource(database, null, database.db().getSnapshot(), null);
   }
 
@@ -51,7 +52,7 @@ final class DatabaseSource implements Source, AutoCloseable {
    * Like {@link #snapshot(Database)}, but can also count the keys of a long range without a scan of
    * the whole range.
    */
-  static DatabaseSource ranges(Database database) {
+  static DatabaseSource ranges(CachedDatabase database) {
     // The counts are taken first. The changes between them and the snapshot are read from the
     // events.
     var counts = database.counts().view();
@@ -59,7 +60,7 @@ final class DatabaseSource implements Source, AutoCloseable {
   }
 
   /** The state after the last batch, until the next. Only for the thread that writes them. */
-  static DatabaseSource latest(Database database, Meta meta) {
+  static DatabaseSource latest(CachedDatabase database, Meta meta) {
     return new DatabaseSource(database, null, null, meta);
   }
 
@@ -256,10 +257,10 @@ final class DatabaseSource implements Source, AutoCloseable {
   }
 
   /** Like {@link Reader#changes}, for this state. */
-  Reader.ChangesRead changes(long from, int sub, Predicate<Change> visitor) {
+  ChangesRead changes(long from, int sub, Predicate<Change> visitor) {
     long compacted = Math.max(0, meta.compact());
     if (from < compacted) {
-      return new Reader.ChangesRead(compacted, from - 1, meta.revision());
+      return new ChangesRead(compacted, from - 1, meta.revision());
     }
     // A large command is written in parts. Its events can exist before their revision is the
     // current one.
@@ -270,12 +271,12 @@ final class DatabaseSource implements Source, AutoCloseable {
       for (; iterator.isValid(); iterator.next()) {
         var change = RowFormat.change(RowFormat.event(iterator.key(), iterator.value()));
         if (!visitor.test(change)) {
-          return new Reader.ChangesRead(compacted, change.revision() - 1, meta.revision());
+          return new ChangesRead(compacted, change.revision() - 1, meta.revision());
         }
       }
       RowIterator.check(iterator);
     }
-    return new Reader.ChangesRead(compacted, meta.revision(), meta.revision());
+    return new ChangesRead(compacted, meta.revision(), meta.revision());
   }
 
   @Override

@@ -1,20 +1,24 @@
 package dev.kelvin.store;
 
-/** How much a read may scan. A read that needs more gives up, and is made again with the next. */
+/** How much a step of a read may scan. A read that needs more goes on with the next effort. */
 public enum Effort {
   /** A few hundred keys. */
   BRIEF(512),
 
   /** About ten milliseconds. */
-  SHORT(Ranges.FEW_KEYS),
+  SHORT(30_000),
 
   /** Any number of keys, in short steps. */
-  LONG(Ranges.FEW_KEYS);
+  LONG(30_000);
 
   /** Number of keys that one step scans at most. */
-  final int stepKeys;
+  public final int stepKeys;
 
   Effort(int stepKeys) {
     this.stepKeys = stepKeys;
+  }
+
+  public Effort next() {
+    return this == BRIEF ? SHORT : LONG;
   }
 }

@@ -82,7 +82,7 @@ final class HistoryScan extends RowIterator implements Source.Scan {
     version = null;
     while (version == null && row != null) {
       if (source.retired()) {
-        throw new StreamedRange.GoneException();
+        throw new RangeCursor.GoneException();
       }
       found = row;
       for (int i = 0; row != null && RowFormat.sameKey(row, found); i++) {

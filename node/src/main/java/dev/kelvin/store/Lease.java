@@ -12,6 +12,9 @@ package dev.kelvin.store;
  *     a normal lease.
  */
 public record Lease(long id, long ttl, long remaining, boolean own) {
+  /** The objects of a lease on the leader, which any voter can become. */
+  public static final int HEAP_BYTES = 320;
+
   /** A normal lease, not one of a key's own. */
   public Lease(long id, long ttl, long remaining) {
     this(id, ttl, remaining, false);

@@ -33,12 +33,11 @@ final class LeaseRows {
   }
 
   /** Like {@link Reader#leaseKeys}, for this state. */
-  Reader.LeaseKeys withKeys(long id) {
+  LeaseKeys withKeys(long id) {
     var row = source.get(RowFormat.lease(id));
     return row == null
         ? null
-        : new Reader.LeaseKeys(
-            RowFormat.lease(RowFormat.lease(id), row), keys(id), meta.revision());
+        : new LeaseKeys(RowFormat.lease(RowFormat.lease(id), row), keys(id), meta.revision());
   }
 
   /** Keys of a lease, in order. */
@@ -78,7 +77,7 @@ final class LeaseRows {
     try (var rows = attached(id)) {
       while (rows.next()) {
         if (source.retired()) {
-          throw new StreamedRange.GoneException();
+          throw new RangeCursor.GoneException();
         }
         visitor.accept(RowFormat.attachedKey(rows.row()));
       }
@@ -117,7 +116,7 @@ final class LeaseRows {
       byte[] rangeEnd = null;
       while (rows.next()) {
         if (source.retired()) {
-          throw new StreamedRange.GoneException();
+          throw new RangeCursor.GoneException();
         }
         if (rangeEnd != null && RowFormat.isBefore(rows.row(), rangeEnd)) {
           rows.skipTo(rangeEnd);

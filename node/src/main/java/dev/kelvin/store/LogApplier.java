@@ -41,7 +41,7 @@ final class LogApplier {
   private record MembershipEntry(long index, ClusterState cluster) {}
 
   private final OpenStore live;
-  private final Database database;
+  private final CachedDatabase database;
   private final Map<Long, Lease> leases;
   private final StoreMeter meter;
   private final CommandCodec codec;
@@ -72,7 +72,7 @@ final class LogApplier {
    */
   LogApplier(
       OpenStore live,
-      Database database,
+      CachedDatabase database,
       Map<Long, Lease> leases,
       StoreMeter meter,
       StoreConfig config) {

@@ -2,6 +2,8 @@ package dev.kelvin.store;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.auth.AuthState;
+import dev.kelvin.memory.Pool;
+import dev.kelvin.memory.Reservation;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.raft.Entry;
@@ -19,14 +21,14 @@ import org.rocksdb.RocksDBException;
  *
  * <p>Readers see a batch either completely or not at all: {@link #sequence} is odd while a batch is
  * written and its versions are published to the cache. A reader of one key that sees the same even
- * number before and after has read one state (a seqlock). After a few failed attempts it takes a
- * RocksDB snapshot instead.
+ * number before and after has read one state (a seqlock). After a few failed attempts it gives up,
+ * and its caller takes a cursor.
  */
 final class OpenStore {
   private static final int TRIES = 4;
   private static final int HOUSEKEEPING_EVENTS = 1000;
 
-  private final Database database;
+  private final CachedDatabase database;
   private final VersionCache cache;
   private final LogApplier applier;
   private final StoreMeter meter;
@@ -35,6 +37,7 @@ final class OpenStore {
   /** All leases. The applying thread changes them when it publishes a batch. */
   private final Map<Long, Lease> leases = new ConcurrentHashMap<>();
 
+  private final Reservation leaseMemory;
   private final ReadOptions everywhere = new ReadOptions();
   private final ReadOptions memory = new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
   private final ReadOptions disk = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER);
@@ -49,10 +52,11 @@ final class OpenStore {
   private volatile AuthState auth;
 
   /** Takes over the database. Closes it if this fails. */
-  OpenStore(Database database, StoreConfig config, StoreMeter meter) {
+  OpenStore(CachedDatabase database, StoreConfig config, StoreMeter meter) {
     this.database = database;
     this.meter = meter;
     cache = database.versions();
+    leaseMemory = config.memory().pool(Pool.LEASES).reserve();
     applier = new LogApplier(this, database, leases, meter, config);
     try {
       meta = Meta.decode(database.get(Meta.ROW));
@@ -63,13 +67,14 @@ final class OpenStore {
         new LeaseRows(rows).leases(lease -> leases.put(lease.id(), lease));
       }
       applier.recover();
+      countLeases();
     } catch (RuntimeException e) {
       close();
       throw e;
     }
   }
 
-  Database database() {
+  CachedDatabase database() {
     return database;
   }
 
@@ -108,7 +113,12 @@ final class OpenStore {
       LeaseListener leaseListener) {
     if (!entries.isEmpty() || !meta.indexed()) {
       applier.apply(entries, listener, changeListener, leaseListener);
+      countLeases();
     }
+  }
+
+  private void countLeases() {
+    leaseMemory.resize((long) Lease.HEAP_BYTES * leases.size());
   }
 
   /**
@@ -166,36 +176,27 @@ final class OpenStore {
     }
   }
 
-  Outcome range(RangeRequest request, boolean memoryOnly) {
-    boolean quick = Ranges.single(request.getRangeEnd()) && request.getRevision() <= 0;
-    if (quick) {
-      for (int i = 0; i < TRIES; i++) {
-        long before = sequence;
-        if ((before & 1) != 0) {
-          Thread.onSpinWait();
-          continue;
-        }
-        var now = meta;
-        if (!now.indexed()) {
-          break;
-        }
-        var found = find(request.getKey(), memoryOnly, before);
-        if (found == null) {
-          break;
-        }
-        if (sequence == before) {
-          return new Outcome.Done(single(request, now, found));
-        }
-      }
-    }
-    if (memoryOnly) {
+  /** As {@link Reader#lookup}. */
+  Outcome lookup(RangeRequest request) {
+    if (!Ranges.single(request.getRangeEnd()) || request.getRevision() > 0) {
       return null;
     }
-    boolean single = Ranges.single(request.getRangeEnd());
-    try (var source =
-        single ? DatabaseSource.snapshot(database) : DatabaseSource.ranges(database)) {
-      return Ranges.run(source, request);
+    for (int i = 0; i < TRIES; i++) {
+      long before = sequence;
+      if ((before & 1) != 0) {
+        Thread.onSpinWait();
+        continue;
+      }
+      var now = meta;
+      var found = now.indexed() ? find(request.getKey(), before) : null;
+      if (found == null) {
+        return null;
+      }
+      if (sequence == before) {
+        return new Outcome.Done(single(request, now, found));
+      }
     }
+    return null;
   }
 
   /** As {@link Reader#lengthInMemory}. */
@@ -204,7 +205,7 @@ final class OpenStore {
     // cache could keep a version that this command has replaced.
     long before = sequence;
     boolean single = Ranges.single(request.getRangeEnd()) && request.getRevision() <= 0;
-    var found = single && meta.indexed() ? find(request.getKey(), true, before) : null;
+    var found = single && meta.indexed() ? find(request.getKey(), before) : null;
     if (found == null) {
       return -1;
     }
@@ -213,24 +214,22 @@ final class OpenStore {
 
   /**
    * Returns the newest version of a key with its value, or a tombstone if the key does not exist.
-   * Returns null if {@code memoryOnly} is set and the version is not in memory, or if a batch came
-   * in between.
+   * Returns null if the version is not in memory, or if a batch came in between.
    */
-  private Version find(ByteString key, boolean memoryOnly, long at) {
+  private Version find(ByteString key, long at) {
     var known = cache.get(key);
     if (known != null) {
       return known;
     }
-    var options = memoryOnly ? memory : everywhere;
     Version found;
     try {
-      var row = database.db().get(options, RowFormat.now(key));
+      var row = database.db().get(memory, RowFormat.now(key));
       if (row == null) {
         found = Version.tombstone(0, 0);
       } else {
         var bare = RowFormat.nowVersion(row);
         var eventKey = RowFormat.event(bare.mod(), bare.sub());
-        var event = database.db().get(database.events(), options, eventKey);
+        var event = database.db().get(database.events(), memory, eventKey);
         if (event == null) {
           // A batch was written between the two reads, and housekeeping then removed the event.
           return null;
@@ -238,7 +237,7 @@ final class OpenStore {
         found = RowFormat.event(eventKey, event).version();
       }
     } catch (RocksDBException e) {
-      if (memoryOnly && Database.isIncomplete(e)) {
+      if (Database.isIncomplete(e)) {
         return null;
       }
       throw new StoreException(e);
@@ -341,6 +340,7 @@ final class OpenStore {
 
   /** Waits until nobody uses the database, then closes it. */
   void close() {
+    leaseMemory.close();
     database.retire();
     everywhere.close();
     memory.close();

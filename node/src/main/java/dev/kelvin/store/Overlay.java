@@ -44,7 +44,8 @@ final class Overlay extends WriteTxn {
    * @param room limit in bytes for changes whose data is not in the log entries, such as deleted
    *     keys
    */
-  Overlay(DatabaseSource base, Database database, LeaseBatch leases, RowBatch rows, long room) {
+  Overlay(
+      DatabaseSource base, CachedDatabase database, LeaseBatch leases, RowBatch rows, long room) {
     super(base.revision(), base.compact());
     this.base = base;
     cache = database.versions();

@@ -53,7 +53,7 @@ final class RangeCount {
     long count = 0;
     try (var keys = rows.now(from, end)) {
       while (keys.next()) {
-        if (++count > Ranges.FEW_KEYS) {
+        if (++count > Effort.SHORT.stepKeys) {
           return -1;
         }
       }

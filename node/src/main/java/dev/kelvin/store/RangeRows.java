@@ -33,8 +33,8 @@ final class RangeRows implements AutoCloseable {
   private final RangeRequest request;
   private final long revision;
   private final long limit;
-  private final long mostWalked;
-  private final long turn;
+
+  private long turn = Long.MAX_VALUE;
 
   /**
    * Number of rows that take part in the sort. As in etcd, the limit cuts the rows before the sort
@@ -57,12 +57,7 @@ final class RangeRows implements AutoCloseable {
 
   private long returned;
 
-  /**
-   * Number of scanned keys, plus the KiB of sorted rows. {@link #walkedToCount} is the number of
-   * keys that were only counted.
-   */
-  private long walked;
-
+  /** Number of keys that were only counted. */
   private int walkedToCount;
 
   /** Number of keys that are counted one by one before the source is asked for the rest. */
@@ -102,15 +97,12 @@ final class RangeRows implements AutoCloseable {
 
   /**
    * @param revision revision at which the range is read
-   * @param mostWalked limit for scanned keys, after which the iteration ends
-   * @param turn number of scanned keys after which the iteration pauses
    */
-  RangeRows(Source source, RangeRequest request, long revision, long mostWalked, long turn) {
+  RangeRows(Source source, RangeRequest request, long revision) {
     this.source = source;
     this.request = request;
     this.revision = revision;
-    this.mostWalked = mostWalked;
-    this.turn = turn;
+
     limit =
         request.getCountOnly() ? 0 : request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
     filtered = filtered(request);
@@ -130,7 +122,7 @@ final class RangeRows implements AutoCloseable {
    * Returns the next row, or null after the last one. Then {@link #count} and {@link #more} are
    * known, and this method must not be called again. Also returns null when the iteration pauses.
    *
-   * @throws StreamedRange.GoneException when the source is about to be closed
+   * @throws RangeCursor.GoneException when the source is about to be closed
    */
   Row next() {
     paused = false;
@@ -151,11 +143,14 @@ final class RangeRows implements AutoCloseable {
     return count;
   }
 
-  /**
-   * Returns whether the iteration ended at the limit for scanned keys. Nothing else is known then.
-   */
-  boolean tooLong() {
-    return walked > mostWalked;
+  /** Returns the size of the rows that are being sorted. */
+  long heldBytes() {
+    return bytes + portion.stream().mapToLong(Row::bytes).sum();
+  }
+
+  /** Lets the iteration pause each time that it has scanned so many keys. */
+  void pauseAfter(long keys) {
+    turn = keys;
   }
 
   /** Returns whether the range has more rows than the limit allows. */
@@ -197,7 +192,6 @@ final class RangeRows implements AutoCloseable {
     }
     resume();
     while (advance()) {
-      walked++;
       if (!scan.exists()) {
         continue;
       }
@@ -224,7 +218,7 @@ final class RangeRows implements AutoCloseable {
         break;
       }
     }
-    if (!paused && more() && last != null && !tooLong()) {
+    if (!paused && more() && last != null) {
       source.learn(last.key.concat(ZERO), end(), revision, count - countToLast);
     }
     return null;
@@ -246,7 +240,7 @@ final class RangeRows implements AutoCloseable {
   /** Moves the scan to the next key. Returns false at the end, and when the scan pauses. */
   private boolean advance() {
     if (source.retired()) {
-      throw new StreamedRange.GoneException();
+      throw new RangeCursor.GoneException();
     }
     if (stretch >= turn) {
       reached = scan.key();
@@ -255,7 +249,7 @@ final class RangeRows implements AutoCloseable {
       return false;
     }
     stretch++;
-    return walked <= mostWalked && scan.next();
+    return scan.next();
   }
 
   private boolean knowsCount() {
@@ -301,7 +295,6 @@ final class RangeRows implements AutoCloseable {
     long most = limit - returned;
     resume();
     while (advance()) {
-      walked += first ? 1 : 0;
       if (!scan.exists()) {
         continue;
       }
@@ -313,9 +306,7 @@ final class RangeRows implements AutoCloseable {
       met++;
       var row = new Row(scan.key(), sortable(version));
       // To read a KiB takes about as long as to scan a key.
-      long kib = row.bytes() >> 10;
-      stretch += kib;
-      walked += first ? kib : 0;
+      stretch += row.bytes() >> 10;
       if (last != null && order.compare(row, last) <= 0
           || bound != null && order.compare(row, bound) >= 0) {
         continue;

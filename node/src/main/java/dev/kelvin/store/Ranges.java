@@ -5,12 +5,9 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
-import dev.kelvin.proto.mvccpb.KeyValue;
 
 /** Executes range requests on a {@link Source}, by etcd's rules. */
 final class Ranges {
-  /** Number of keys that can be scanned in about ten milliseconds. */
-  static final int FEW_KEYS = 30_000;
 
   private Ranges() {}
 
@@ -34,75 +31,28 @@ final class Ranges {
     return rangeEnd.size() == 1 && rangeEnd.byteAt(0) == 0 ? null : rangeEnd;
   }
 
-  static Outcome run(Source source, RangeRequest request) {
-    return run(source, request, Long.MAX_VALUE, Long.MAX_VALUE);
-  }
-
-  /** As {@link Reader#range(RangeRequest, long, Effort)}. */
-  static Outcome run(Source source, RangeRequest request, long maxBytes, long maxKeys) {
-    var refusal = refusal(source, request.getRevision());
-    if (refusal != null) {
-      return new Outcome.Failed(refusal);
-    }
-    var answer = answer(source, request, source.revision(), maxBytes, maxKeys);
-    return answer == null ? null : new Outcome.Done(answer);
-  }
-
   /**
-   * Answers a range request whose revision was checked.
+   * Answers a range request in a transaction. Its revision must have been checked.
    *
    * @param now current revision for this request: the response names it, and a request without a
    *     revision reads at it
-   * @param maxKeys limit for scanned keys, both returned and only counted
-   * @return null if {@code maxKeys} is exceeded, or if several keys take more than {@code maxBytes}
+   * @return null if several keys take more than {@code maxBytes}
    */
-  static RangeResponse answer(
-      Source source, RangeRequest request, long now, long maxBytes, long maxKeys) {
+  static RangeResponse answer(Source source, RangeRequest request, long now, long maxBytes) {
     long revision = request.getRevision() > 0 ? request.getRevision() : now;
     var response =
         RangeResponse.newBuilder().setHeader(ResponseHeader.newBuilder().setRevision(now));
     var kvs = new KeyValues(source, request);
     long bytes = 0;
-    try (var rows = new RangeRows(source, request, revision, maxKeys, Long.MAX_VALUE)) {
+    try (var rows = new RangeRows(source, request, revision)) {
       for (var row = rows.next(); row != null; row = rows.next()) {
         bytes += kvs.add(row);
         if (bytes > maxBytes && kvs.count() > 1) {
           return null;
         }
       }
-      return rows.tooLong()
-          ? null
-          : response.addAllKvs(kvs.all()).setMore(rows.more()).setCount(rows.count()).build();
+      return response.addAllKvs(kvs.all()).setMore(rows.more()).setCount(rows.count()).build();
     }
-  }
-
-  /** As {@link Reader#page}. */
-  static Outcome page(Source source, RangeRequest request, long maxBytes) {
-    var refusal = refusal(source, request.getRevision());
-    if (refusal != null) {
-      return new Outcome.Failed(refusal);
-    }
-    if (single(request.getRangeEnd())) {
-      return run(source, request);
-    }
-    long now = source.revision();
-    long revision = request.getRevision() > 0 ? request.getRevision() : now;
-    long limit = request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
-    var response =
-        RangeResponse.newBuilder().setHeader(ResponseHeader.newBuilder().setRevision(now));
-    var kvs = new KeyValues(source, request);
-    long bytes = 0;
-    try (var scan = source.scan(request.getKey(), end(request.getRangeEnd()), revision)) {
-      boolean more = scan.next();
-      for (; more && bytes < maxBytes && kvs.count() < limit; more = scan.next()) {
-        bytes += kvs.add(new RangeRows.Row(scan.key(), scan.version()));
-      }
-      response.addAllKvs(kvs.all()).setMore(more);
-      if (more) {
-        response.addKvs(KeyValue.newBuilder().setKey(scan.key()));
-      }
-    }
-    return new Outcome.Done(response.build());
   }
 
   /** Returns a request for the same rows in key order. The request must have no limit. */

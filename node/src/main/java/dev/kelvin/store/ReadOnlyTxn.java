@@ -45,7 +45,7 @@ public final class ReadOnlyTxn {
     long bytesLeft = Applier.MAX_ANSWER;
     for (var range : ranges) {
       meter.range();
-      var answer = Ranges.answer(state, range, now, bytesLeft, Long.MAX_VALUE);
+      var answer = Ranges.answer(state, range, now, bytesLeft);
       if (answer == null || answer.getSerializedSize() > bytesLeft) {
         return new Outcome.Failed(ApiError.ANSWER_TOO_LONG);
       }

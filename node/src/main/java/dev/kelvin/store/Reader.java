@@ -1,6 +1,5 @@
 package dev.kelvin.store;
 
-import com.google.protobuf.ByteString;
 import dev.kelvin.auth.AuthState;
 import dev.kelvin.auth.KeyRanges;
 import dev.kelvin.proto.etcdserverpb.HashKVRequest;
@@ -13,30 +12,22 @@ import java.util.function.Function;
 
 /** Reads a store. Thread-safe. */
 public interface Reader {
-  /**
-   * The least that {@link #length} counts for a key on average. The objects of a key take some 200
-   * bytes, so a limit for the length would otherwise let very short keys fill the heap.
-   */
-  int MIN_KEY_BYTES = 48;
 
   /**
-   * Executes a range request. The response shows the state at one revision, which its header names.
+   * Looks the current version of one key up in memory. The call is safe on an event loop.
    *
-   * @param memoryOnly whether to answer only if this takes no disk access and little work, so that
-   *     the call is safe on an event loop
-   * @return {@link Outcome.Done} with a RangeResponse, {@link Outcome.Failed}, or null if {@code
-   *     memoryOnly} prevents an answer
+   * @return {@link Outcome.Done} with a RangeResponse; null if the request needs a {@link #cursor}
    */
-  Outcome range(RangeRequest request, boolean memoryOnly);
+  Outcome lookup(RangeRequest request);
 
   /**
-   * Executes a range request if the response is short and quickly found.
+   * Begins to execute any range request. The caller must close the cursor.
    *
-   * @param maxBytes limit for keys and values, if there are several
-   * @return as {@link #range(RangeRequest, boolean)}; null if the response is longer, or if it
-   *     takes more than one step of the effort
+   * @param pageBytes 0 for the whole response. Otherwise the response is a page in key order, which
+   *     ends at this size or at the request's limit. If more keys follow, they are not counted, and
+   *     the page ends with the first of them, without its value and revisions.
    */
-  Outcome range(RangeRequest request, long maxBytes, Effort effort);
+  RangeCursor cursor(RangeRequest request, long pageBytes);
 
   /**
    * Executes a transaction that has no operations but ranges. The response shows the state at one
@@ -48,7 +39,7 @@ public interface Reader {
 
   /**
    * Returns the length of the keys and values in the response to a range request, in bytes, at this
-   * time. Very short keys count as {@link #MIN_KEY_BYTES}. Returns 0 if the request is refused.
+   * time. Very short keys count as 48 bytes. Returns 0 if the request is refused.
    *
    * @param most length beyond which the result need not be exact
    * @return -1 if that takes more than the effort
@@ -62,23 +53,6 @@ public interface Reader {
    *     key
    */
   long lengthInMemory(RangeRequest request);
-
-  /**
-   * Begins to execute a range request with a long response.
-   *
-   * @return the response, which the caller must close
-   */
-  StreamedRange list(RangeRequest request);
-
-  /**
-   * Returns the first keys of a range in key order. If more keys follow, the response also ends
-   * with the first of these, without its value and revisions. Ignores the order and the filters of
-   * the request, and does not count keys.
-   *
-   * @param maxBytes size of keys and values after which no further key begins
-   * @return {@link Outcome.Done} with a RangeResponse, or {@link Outcome.Failed}
-   */
-  Outcome page(RangeRequest request, long maxBytes);
 
   /**
    * Returns a hash of the logical contents at a revision. It is equal on all members that have this
@@ -161,22 +135,6 @@ public interface Reader {
 
   /** Returns the length of a lease's keys in a response, in bytes; 0 if there is no such lease. */
   long leaseKeysLength(long id);
-
-  /**
-   * @param keys keys in order
-   * @param revision revision at which the lease has these keys
-   */
-  record LeaseKeys(Lease lease, List<ByteString> keys, long revision) {}
-
-  /**
-   * Tells how far {@link #changes} got.
-   *
-   * @param compacted revision of the last compaction; changes before it are lost, and nothing was
-   *     visited if {@code from} is before it
-   * @param through last revision whose changes were all visited
-   * @param revision current revision
-   */
-  record ChangesRead(long compacted, long through, long revision) {}
 
   /**
    * Copies the current state on the same disk. The copy shares files with the store. This can take

@@ -72,9 +72,9 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
       SnapshotHeader header,
       MemberChange.Found first,
       Optional<String> rootHash) {
-    Database database;
+    CachedDatabase database;
     try {
-      database = Database.open(directory.env(), path, config, false);
+      database = new CachedDatabase(directory.env(), path, config, false);
     } catch (RocksDBException e) {
       throw unusable(e);
     }

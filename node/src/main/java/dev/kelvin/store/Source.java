@@ -61,7 +61,7 @@ interface Source {
 
   /**
    * Returns whether the source is about to be closed, which waits for those who read it. A long
-   * scan should then end with a {@link StreamedRange.GoneException}.
+   * scan should then end with a {@link RangeCursor.GoneException}.
    */
   default boolean retired() {
     return false;

@@ -71,7 +71,7 @@ final class StateHash {
       iterator.seek(new byte[] {RowFormat.HISTORY});
       for (; iterator.isValid(); iterator.next()) {
         if (source.retired()) {
-          throw new StreamedRange.GoneException();
+          throw new RangeCursor.GoneException();
         }
         var row = iterator.key();
         var prefix = RowFormat.historyKeyPrefix(row);

@@ -46,7 +46,7 @@ public final class Store implements StateMachine, Reader {
     try {
       live =
           new OpenStore(
-              Database.open(directory.env(), directory.live(), config, true), config, meter);
+              new CachedDatabase(directory.env(), directory.live(), config, true), config, meter);
     } catch (RocksDBException e) {
       throw StoreException.opening(e);
     }
@@ -105,23 +105,8 @@ public final class Store implements StateMachine, Reader {
   }
 
   @Override
-  public Outcome range(RangeRequest request, boolean memoryOnly) {
-    var outcome = use(state -> state.range(request, memoryOnly));
-    if (outcome != null) {
-      meter.range();
-    }
-    return outcome;
-  }
-
-  @Override
-  public Outcome range(RangeRequest request, long maxBytes, Effort effort) {
-    var outcome =
-        use(
-            state -> {
-              try (var source = DatabaseSource.ranges(state.database())) {
-                return Ranges.run(source, request, maxBytes, effort.stepKeys);
-              }
-            });
+  public Outcome lookup(RangeRequest request) {
+    var outcome = use(state -> state.lookup(request));
     if (outcome != null) {
       meter.range();
     }
@@ -139,34 +124,22 @@ public final class Store implements StateMachine, Reader {
   }
 
   @Override
-  public StreamedRange list(RangeRequest request) {
-    meter.range();
-    return listing(request, Effort.LONG);
+  public RangeCursor cursor(RangeRequest request, long pageBytes) {
+    return use(state -> cursor(state, request, pageBytes));
   }
 
-  private StreamedRange listing(RangeRequest request, Effort effort) {
-    return use(
-        state -> new StreamedRange(state.database(), request, e -> failure = e, effort.stepKeys));
+  private DatabaseCursor cursor(OpenStore state, RangeRequest request, long pageBytes) {
+    return new DatabaseCursor(state.database(), request, pageBytes, meter, e -> failure = e);
   }
 
   @Override
   public long length(RangeRequest request, long most, Effort effort) {
-    while (true) {
-      try (var listing = listing(request, effort)) {
-        boolean measured = listing.refusal() != null || listing.measureBytes();
-        while (!measured && listing.weightBytes() <= most) {
-          if (effort != Effort.LONG) {
-            return -1;
+    return use(
+        state -> {
+          try (var cursor = cursor(state, request, 0)) {
+            return cursor.length(most, effort);
           }
-          measured = listing.measureBytes();
-        }
-        return listing.weightBytes();
-      } catch (StreamedRange.GoneException e) {
-        // A snapshot has replaced the state, so the new one is measured. If the store is closed,
-        // the next attempt throws an exception.
-        continue;
-      }
-    }
+        });
   }
 
   @Override
@@ -180,16 +153,6 @@ public final class Store implements StateMachine, Reader {
    */
   public StoreMeter meter() {
     return meter;
-  }
-
-  @Override
-  public Outcome page(RangeRequest request, long maxBytes) {
-    return use(
-        state -> {
-          try (var source = DatabaseSource.ranges(state.database())) {
-            return Ranges.page(source, request, maxBytes);
-          }
-        });
   }
 
   @Override
@@ -494,7 +457,7 @@ public final class Store implements StateMachine, Reader {
       if (state.database().acquire()) {
         try {
           return work.apply(state);
-        } catch (StreamedRange.GoneException e) {
+        } catch (RangeCursor.GoneException e) {
           // A snapshot has replaced the state, so the new one is read, or the store is closed.
         } catch (StoreException e) {
           failure = e;

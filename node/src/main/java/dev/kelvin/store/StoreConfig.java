@@ -1,5 +1,7 @@
 package dev.kelvin.store;
 
+import dev.kelvin.memory.MemoryPlan;
+
 /**
  * The memory limits of the store, and how it uses the disk.
  *
@@ -26,7 +28,8 @@ public record StoreConfig(
     int historyKeys,
     int skippedRows,
     boolean automatic,
-    CommandCodec codec) {
+    CommandCodec codec,
+    MemoryPlan memory) {
   /**
    * For production. The cache of current versions takes as much heap as the block cache takes other
    * memory, but at most a quarter of the heap.
@@ -35,19 +38,29 @@ public record StoreConfig(
     return new StoreConfig(
         cacheBytes,
         memtableBytes,
-        Math.min(cacheBytes, Runtime.getRuntime().maxMemory() / 4),
+        Math.min(cacheBytes, MemoryPlan.PROCESS.heapBytes() / 4),
         8 << 20,
         128,
         512,
         128,
         true,
-        CommandCodec.standard());
+        CommandCodec.standard(),
+        MemoryPlan.PROCESS);
   }
 
   /** For a simulation, in which the test controls time and I/O. */
   public static StoreConfig simulated() {
     return new StoreConfig(
-        8 << 20, 1L << 30, 1 << 20, 2 << 10, 4, 4, 4, false, CommandCodec.standard());
+        8 << 20,
+        1L << 30,
+        1 << 20,
+        2 << 10,
+        4,
+        4,
+        4,
+        false,
+        CommandCodec.standard(),
+        MemoryPlan.ofHeap(1 << 30));
   }
 
   public StoreConfig withCodec(CommandCodec other) {
@@ -60,6 +73,7 @@ public record StoreConfig(
         historyKeys,
         skippedRows,
         automatic,
-        other);
+        other,
+        memory);
   }
 }

@@ -11,7 +11,7 @@ import java.util.function.ToLongFunction;
  * versions and of leases' keys are not changed yet ({@link Meta#indexed}).
  */
 final class StreamedWrite extends WriteTxn implements AutoCloseable {
-  private final Database database;
+  private final CachedDatabase database;
   private final DatabaseSource before;
   private final DatabaseSource after;
   private final LeaseBatch leases;
@@ -39,7 +39,8 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
    * @param leases belongs to the batch that publishes this command
    * @param rows buffer for the rows that are written before that
    */
-  StreamedWrite(Database database, Meta meta, LeaseBatch leases, RowBatch rows, long partBytes) {
+  StreamedWrite(
+      CachedDatabase database, Meta meta, LeaseBatch leases, RowBatch rows, long partBytes) {
     super(meta.revision(), meta.compact());
     this.database = database;
     this.leases = leases;

@@ -2,26 +2,29 @@ package dev.kelvin.store;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.kelvin.memory.MemoryPlan;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.concurrent.locks.StampedLock;
+import java.util.function.LongSupplier;
 
 /**
  * Caches the current versions of keys with their values, up to a limit in bytes. It also remembers
  * that a key does not exist.
  *
- * <p>Entries are stored one after another in large byte arrays (slabs), which are never released.
- * So the cache causes no work for the garbage collector, however often it changes. When the cache
- * is full, it reuses the oldest slab and keeps the entries in it that were read since its last use
- * (second chance). The index is a table of sets with eight places each. If a set is full, a new
- * entry takes the place of another one. The table grows with the number of slabs in use.
+ * <p>Entries are stored one after another in large byte arrays (slabs), which are released only
+ * when the pools need their memory. So the cache causes no work for the garbage collector, however
+ * often it changes. When the cache is full, it reuses the oldest slab and keeps the entries in it
+ * that were read since its last use (second chance). The index is a table of sets with eight places
+ * each. If a set is full, a new entry takes the place of another one. The table grows with the
+ * number of slabs in use.
  *
  * <p>Reads take no lock. They copy the entry, and then check whether the cache was changed in the
  * meantime.
  */
-final class VersionCache {
+final class VersionCache implements MemoryPlan.Cache {
   static final int SLAB = 256 << 10;
 
   /** Larger entries are not cached, because they would replace too many others. */
@@ -37,6 +40,7 @@ final class VersionCache {
   private static final int VERSION = 32;
   private static final int LEASE = 40;
   private static final int HEADER = 48;
+  private static final int MIN_SLABS = 2;
   private static final int WAYS = 8;
   private static final int PLACES_PER_SLAB = SLAB / 128;
   private static final int FIRST_PLACES = 16 * PLACES_PER_SLAB;
@@ -60,14 +64,17 @@ final class VersionCache {
   private long[] places = new long[FIRST_PLACES];
 
   private boolean[] used = new boolean[FIRST_PLACES];
-  private int slabsInUse;
+  private final LongSupplier spareBytes;
+  private volatile int slabsInUse;
   private int writing;
 
   /**
    * @param limit size of all slabs in bytes; there are at least two
+   * @param spareBytes tells by how much the cache can grow now
    */
-  VersionCache(long limit) {
-    int count = Math.clamp(limit / SLAB, 2, 1 << 13);
+  VersionCache(long limit, LongSupplier spareBytes) {
+    this.spareBytes = spareBytes;
+    int count = Math.clamp(limit / SLAB, MIN_SLABS, 1 << 13);
     slabs = new byte[count][];
     filled = new int[count];
   }
@@ -152,8 +159,10 @@ final class VersionCache {
 
   private void makeRoom(int size) {
     for (int visited = 0; SLAB - filled[writing] < size; visited++) {
-      writing = (writing + 1) % slabs.length;
-      tidy(writing, visited < slabs.length);
+      boolean grows =
+          slabsInUse < MIN_SLABS || slabsInUse < slabs.length && spareBytes.getAsLong() >= SLAB;
+      writing = (writing + 1) % (grows ? slabsInUse + 1 : slabsInUse);
+      tidy(writing, visited < slabsInUse);
     }
     if (slabs[writing] == null) {
       slabs[writing] = new byte[SLAB];
@@ -161,6 +170,26 @@ final class VersionCache {
       if (slabsInUse * PLACES_PER_SLAB > places.length) {
         growIndex();
       }
+    }
+  }
+
+  @Override
+  public long bytes() {
+    return (long) slabsInUse * SLAB + (long) places.length * (Long.BYTES + 1);
+  }
+
+  @Override
+  public void shrink(long bytes) {
+    if (slabsInUse > MIN_SLABS) {
+      change(
+          () -> {
+            for (long freed = 0; freed < bytes && slabsInUse > MIN_SLABS; freed += SLAB) {
+              int last = --slabsInUse;
+              tidy(last, false);
+              slabs[last] = null;
+            }
+            writing %= slabsInUse;
+          });
     }
   }
 

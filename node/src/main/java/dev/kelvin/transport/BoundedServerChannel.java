@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.jboss.logging.Logger;
 
@@ -12,7 +13,7 @@ import org.jboss.logging.Logger;
 public final class BoundedServerChannel extends NioServerSocketChannel {
   private static final Logger LOG = Logger.getLogger(BoundedServerChannel.class);
 
-  private final int most;
+  private final IntSupplier most;
   private final Predicate<Channel> admission;
   private final Runnable refused;
   private final AtomicInteger open = new AtomicInteger();
@@ -22,14 +23,14 @@ public final class BoundedServerChannel extends NioServerSocketChannel {
    * @param admission can refuse a connection below the maximum
    * @param refused runs for each connection that is closed at once
    */
-  public BoundedServerChannel(int most, Predicate<Channel> admission, Runnable refused) {
+  public BoundedServerChannel(IntSupplier most, Predicate<Channel> admission, Runnable refused) {
     this.most = most;
     this.admission = admission;
     this.refused = refused;
   }
 
   public BoundedServerChannel(int most, Predicate<Channel> admission) {
-    this(most, admission, () -> {});
+    this(() -> most, admission, () -> {});
   }
 
   @Override
@@ -39,14 +40,15 @@ public final class BoundedServerChannel extends NioServerSocketChannel {
       return count;
     }
     var connection = (Channel) accepted.getLast();
-    boolean room = open.get() < most;
+    boolean room = open.get() < most.getAsInt();
     if (room && admission.test(connection)) {
       open.incrementAndGet();
       connection.closeFuture().addListener(closed -> open.decrementAndGet());
       return count;
     }
     if (!room && full.due()) {
-      LOG.warnf("Refusing connections beyond %d on port %d", most, localAddress().getPort());
+      LOG.warnf(
+          "Refusing connections beyond %d on port %d", most.getAsInt(), localAddress().getPort());
     }
     refused.run();
     accepted.removeLast();

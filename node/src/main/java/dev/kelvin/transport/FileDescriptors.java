@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.jboss.logging.Logger;
 
@@ -27,6 +28,7 @@ public final class FileDescriptors {
   public static final int HTTP_CONNECTIONS = Math.min(2048, LIMIT / 8);
 
   private static final Semaphore FREE = new Semaphore(LIMIT - RESERVED - HTTP_CONNECTIONS);
+  private static final AtomicInteger HTTP_STREAMS = new AtomicInteger();
   private static final RepeatedWarning NONE_LEFT = new RepeatedWarning();
 
   private FileDescriptors() {}
@@ -47,11 +49,37 @@ public final class FileDescriptors {
     if (take(FREE, client)) {
       return true;
     }
+    warn();
+    return false;
+  }
+
+  private static void warn() {
     if (NONE_LEFT.due()) {
       LOG.warnf(
           "Refusing connections: this process may open only %d files; raise ulimit -n", LIMIT);
     }
+  }
+
+  /**
+   * Lends the HTTP port a descriptor until {@link #endHttpStream}, for a connection that a stream
+   * occupies. Returns false if too few are left for the other ports.
+   */
+  public static boolean beginHttpStream() {
+    if (FREE.availablePermits() > RESERVED && FREE.tryAcquire()) {
+      HTTP_STREAMS.incrementAndGet();
+      return true;
+    }
+    warn();
     return false;
+  }
+
+  public static void endHttpStream() {
+    HTTP_STREAMS.decrementAndGet();
+    FREE.release();
+  }
+
+  public static int httpStreams() {
+    return HTTP_STREAMS.get();
   }
 
   /** Like {@link #take(Channel)}, for the peer port. It has a share that clients cannot take. */

@@ -40,7 +40,11 @@ public final class VertxInternals {
 
     @Override
     public ChannelFactory<? extends ServerChannel> serverChannelFactory(boolean domainSocket) {
-      return () -> new BoundedServerChannel(FileDescriptors.HTTP_CONNECTIONS, _ -> true);
+      return () ->
+          new BoundedServerChannel(
+              () -> FileDescriptors.HTTP_CONNECTIONS + FileDescriptors.httpStreams(),
+              _ -> true,
+              () -> {});
     }
   }
 }

@@ -1,5 +1,7 @@
 package dev.kelvin.watch;
 
+import dev.kelvin.memory.MemoryPool;
+import dev.kelvin.memory.Reservation;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -14,9 +16,9 @@ final class AnswerRoom {
 
   private static final long SMALLEST_ANSWER = 16 << 10;
 
-  private final long most;
+  private final MemoryPool pool;
   private final Runnable wake;
-  private final AtomicLong held = new AtomicLong();
+  private final Reservation held;
 
   /** The part of {@link #held} that is in {@link Watches#oversized} responses. */
   private final AtomicLong oversized = new AtomicLong();
@@ -34,11 +36,11 @@ final class AnswerRoom {
   private volatile boolean starved;
 
   /**
-   * @param most limit for all streams together, in bytes
    * @param wake called when memory is released after a stream found too little
    */
-  AnswerRoom(long most, Runnable wake) {
-    this.most = most;
+  AnswerRoom(MemoryPool pool, Runnable wake) {
+    this.pool = pool;
+    held = pool.reserve();
     this.wake = wake;
   }
 
@@ -47,7 +49,7 @@ final class AnswerRoom {
    * has taken.
    */
   void hold(long bytes) {
-    held.addAndGet(bytes);
+    held.add(bytes);
     if (bytes < 0 && wanted) {
       wanted = false;
       starved = false;
@@ -66,7 +68,7 @@ final class AnswerRoom {
       return true;
     }
     long own = ofStream.getAsLong();
-    if (2 * own < (most - own) / SHARE) {
+    if (2 * own < (pool.limitBytes() - own) / SHARE) {
       starved = true;
     }
     wanted = true;
@@ -100,7 +102,7 @@ final class AnswerRoom {
   }
 
   private boolean mayHoldOversized() {
-    return oversized.get() <= most - most / 4;
+    return oversized.get() <= pool.limitBytes() * 3 / 4;
   }
 
   /**
@@ -113,11 +115,18 @@ final class AnswerRoom {
   }
 
   private long share() {
-    return (most - held.get()) / SHARE;
+    return (pool.limitBytes() - held.bytes()) / SHARE;
   }
 
   /** Returns whether a stream waits for memory that others hold. */
   boolean starved() {
     return starved || (oversizedWanted && !mayHoldOversized());
+  }
+
+  /** Must be called now and then, because other pools do not tell when they free memory. */
+  void wakeIfWanted() {
+    if (wanted || oversizedWanted) {
+      wake.run();
+    }
   }
 }

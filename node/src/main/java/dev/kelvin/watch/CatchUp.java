@@ -2,6 +2,7 @@ package dev.kelvin.watch;
 
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.store.Change;
+import dev.kelvin.store.ChangesRead;
 import dev.kelvin.store.Reader;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -102,7 +103,7 @@ final class CatchUp {
     gathered += (long) (delivery.size() - before) * PendingEvent.REFERENCE_BYTES;
   }
 
-  private void leave(Delivery delivery, Reader.ChangesRead read) {
+  private void leave(Delivery delivery, ChangesRead read) {
     var watcher = delivery.watcher();
     if (watcher.closed) {
       return;

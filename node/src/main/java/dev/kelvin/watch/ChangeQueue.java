@@ -1,5 +1,6 @@
 package dev.kelvin.watch;
 
+import dev.kelvin.memory.Reservation;
 import dev.kelvin.store.Change;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -16,20 +17,20 @@ final class ChangeQueue {
 
   private final long most;
   private final ArrayDeque<Batch> batches = new ArrayDeque<>();
-  private long bytes;
+  private final Reservation memory;
 
   /**
    * @param most limit for the queued changes in bytes; changes beyond it become unknown
    */
-  ChangeQueue(long most) {
+  ChangeQueue(long most, Reservation memory) {
+    this.memory = memory;
     this.most = most;
   }
 
   synchronized void add(List<Change> changes, long revision) {
     long size = changes == null ? 0 : bytes(changes);
-    if (changes != null && bytes + size <= most) {
+    if (changes != null && memory.bytes() + size <= most && memory.tryGrow(size)) {
       batches.add(new Batch(changes, revision, size));
-      bytes += size;
       return;
     }
     if (!batches.isEmpty() && batches.getLast().changes == null) {
@@ -50,7 +51,7 @@ final class ChangeQueue {
   /** Removes and returns the oldest batch, or returns null if there is none. */
   synchronized Batch poll() {
     var batch = batches.poll();
-    bytes -= batch == null ? 0 : batch.bytes;
+    memory.shrink(batch == null ? 0 : batch.bytes);
     return batch;
   }
 
@@ -63,5 +64,9 @@ final class ChangeQueue {
     return batches.stream()
         .mapToLong(batch -> batch.changes == null ? 0 : batch.changes.size())
         .sum();
+  }
+
+  void close() {
+    memory.close();
   }
 }

@@ -1,5 +1,7 @@
 package dev.kelvin.watch;
 
+import dev.kelvin.memory.MemoryPlan;
+
 /**
  * Limits for the memory that watches take, in bytes.
  *
@@ -9,14 +11,11 @@ package dev.kelvin.watch;
  * @param walk changes that are read from the store before other watches have their turn
  * @param gathered events that are held at once for all watches together; also the limit for the
  *     lists in which watches collect them
- * @param held responses that clients have not read yet, for all streams together; beyond this,
- *     watches lag
- * @param keys keys of all watches; beyond this, clients can create no more
+ * @param memory has the pools for watches and for the responses that clients have not read yet
  */
-public record WatchLimits(
-    long queued, long answer, long walk, long gathered, long held, long keys) {
-  private static final long EIGHTH_OF_HEAP = Runtime.getRuntime().maxMemory() / 8;
+public record WatchLimits(long queued, long answer, long walk, long gathered, MemoryPlan memory) {
+  private static final long BATCH_BYTES = MemoryPlan.PROCESS.batchBytes();
 
   public static final WatchLimits STANDARD =
-      new WatchLimits(16 << 20, 256 << 10, 1 << 20, 16 << 20, EIGHTH_OF_HEAP, EIGHTH_OF_HEAP);
+      new WatchLimits(BATCH_BYTES, 256 << 10, 1 << 20, BATCH_BYTES, MemoryPlan.PROCESS);
 }

@@ -30,11 +30,10 @@ public record WatchRequest(
    */
   public static final long UNASKED_PART_BYTES = (4 << 20) - 1024;
 
-  /** A watch with short keys counts as this much, so that their number has a limit, too. */
-  private static final int MIN_KEY_BYTES = 128;
+  /** The objects of a watch, and of its places in the stream and the index. */
+  private static final int OBJECT_BYTES = 400;
 
-  /** What the watch takes of {@link WatchLimits#keys}. */
-  int keyBytes() {
-    return Math.max(MIN_KEY_BYTES, key.size() + rangeEnd.size());
+  int heapBytes() {
+    return OBJECT_BYTES + key.size() + rangeEnd.size();
   }
 }

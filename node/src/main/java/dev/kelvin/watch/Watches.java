@@ -1,10 +1,15 @@
 package dev.kelvin.watch;
 
+import dev.kelvin.memory.MemoryPlan;
+import dev.kelvin.memory.Pool;
+import dev.kelvin.memory.Reservation;
 import dev.kelvin.store.Change;
 import dev.kelvin.store.ChangeListener;
 import dev.kelvin.store.Reader;
+import dev.kelvin.task.RepeatedWarning;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,6 +35,9 @@ import org.jboss.logging.Logger;
  */
 public final class Watches implements ChangeListener, AutoCloseable {
   private static final Logger LOG = Logger.getLogger("kelvin.watch");
+
+  /** The memory of a stream comes back a moment after its end, so only some end at once. */
+  private static final int MAX_SHED_STREAMS = 100;
 
   private final Reader reader;
   private final WatchLimits limits;
@@ -64,7 +72,8 @@ public final class Watches implements ChangeListener, AutoCloseable {
 
   private long openedStreams;
   private volatile int count;
-  private volatile long keyBytes;
+  private final Reservation memory;
+  private final RepeatedWarning shedding = new RepeatedWarning();
   private volatile boolean closed;
 
   /**
@@ -73,8 +82,10 @@ public final class Watches implements ChangeListener, AutoCloseable {
   public Watches(Reader reader, WatchLimits limits) {
     this.reader = reader;
     this.limits = limits;
-    queue = new ChangeQueue(limits.queued());
-    room = new AnswerRoom(limits.held(), catchUpDue::release);
+    memory = limits.memory().pool(Pool.CLIENTS).reserve();
+    var eventPool = limits.memory().pool(Pool.EVENTS);
+    queue = new ChangeQueue(limits.queued(), eventPool.reserveUrgent());
+    room = new AnswerRoom(eventPool, catchUpDue::release);
     position = reader.revision();
     delivered = position;
   }
@@ -245,7 +256,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
 
   void add(Watcher watcher) {
     count++;
-    keyBytes += watcher.request.keyBytes();
+    memory.add(watcher.request.heapBytes());
     place(watcher);
     if (!watcher.synced) {
       catchUpDue.release();
@@ -274,7 +285,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
 
   void remove(Watcher watcher) {
     count--;
-    keyBytes -= watcher.request.keyBytes();
+    memory.shrink(watcher.request.heapBytes());
     watcher.closed = true;
     if (watcher.synced) {
       synced.remove(watcher);
@@ -301,7 +312,39 @@ public final class Watches implements ChangeListener, AutoCloseable {
   // Called by any thread.
 
   boolean fits(WatchRequest request) {
-    return keyBytes + request.keyBytes() <= limits.keys();
+    try (var trial = memory.pool().reserve()) {
+      return trial.admit(request.heapBytes());
+    }
+  }
+
+  /**
+   * Ends the streams with the most watches while the memory is {@link MemoryPlan#isOverdrawn
+   * overdrawn}. Their clients can go on at another member. Locks keep their watches.
+   */
+  public void fitToMemory() {
+    room.wakeIfWanted();
+    if (!limits.memory().isOverdrawn()) {
+      return;
+    }
+    List<WatchStream> largest;
+    synchronized (lock) {
+      largest =
+          streams.stream()
+              .filter(stream -> stream.sink.held() >= 0)
+              .sorted(Comparator.comparingInt(stream -> -stream.watchers().size()))
+              .limit(MAX_SHED_STREAMS)
+              .toList();
+    }
+    for (var stream : largest) {
+      if (limits.memory().isOverdrawn()) {
+        if (shedding.due()) {
+          LOG.warn(
+              "Ending watches, because leases and connections need their memory. Give the node more memory (--memory, or the limit of its container)");
+        }
+        stream.close();
+        stream.sink.ended();
+      }
+    }
   }
 
   /** Opens a stream of watches for one client. Returns an empty result if the store is closed. */
@@ -397,6 +440,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
     List<WatchStream> open;
     synchronized (lock) {
       closed = true;
+      queue.close();
       open = List.copyOf(streams);
     }
     open.forEach(

@@ -17,6 +17,7 @@ import dev.kelvin.raft.HardState;
 import dev.kelvin.runtime.StartRefusalTest;
 import dev.kelvin.store.CommandCodec;
 import dev.kelvin.store.CommandKind;
+import dev.kelvin.store.Cursors;
 import dev.kelvin.store.FileStoreDirectory;
 import dev.kelvin.store.Member;
 import dev.kelvin.store.MemberChange;
@@ -103,7 +104,7 @@ class ClusterRecoveryTest {
                 .setKey(ByteString.copyFromUtf8("k"))
                 .setRangeEnd(ByteString.copyFromUtf8("l"))
                 .build();
-        var found = (RangeResponse) ((Outcome.Done) store.range(all, false)).response();
+        var found = (RangeResponse) ((Outcome.Done) Cursors.range(store, all)).response();
         assertEquals(SNAPSHOT - 1, found.getKvsCount());
         for (var kv : found.getKvsList()) {
           assertEquals("committed", kv.getValue().toStringUtf8());

@@ -3,6 +3,7 @@ package dev.kelvin.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import dev.kelvin.memory.Plans;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
@@ -36,7 +37,8 @@ class BriefReadsTest {
           node,
           new Limits(1 << 20, 8),
           pool,
-          new ResponseLimits(LISTED_KEYS * (VALUE_BYTES + 100), Duration.ofSeconds(20)));
+          new ResponseLimits(
+              Plans.fixed(LISTED_KEYS * (VALUE_BYTES + 100)), Duration.ofSeconds(20)));
 
   @BeforeEach
   void fill() {
@@ -150,5 +152,18 @@ class BriefReadsTest {
     response(waiting.getLast());
 
     assertEquals(LISTED_KEYS / 4, response(range(quarter)).getKvsCount());
+  }
+
+  @Test
+  void aListKeepsItsTurnAlthoughItHasGrownWhileItWaited() {
+    var list = Feed.range("object/", "object0");
+    var unread = range(list);
+    response(unread);
+    var waiting = range(list);
+    range(list);
+    response(range(Feed.range("lock/", "lock0")));
+    feed.run(Feed.put("object/new", "v"));
+    unread.whenLeft.run();
+    assertEquals(LISTED_KEYS + 1, response(waiting).getKvsCount());
   }
 }

@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
+import dev.kelvin.memory.Plans;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.proto.v3electionpb.LeaderResponse;
 import dev.kelvin.store.Change;
 import dev.kelvin.store.CommandKind;
-import dev.kelvin.watch.WatchLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,10 @@ class ElectionObserverTest {
   private final ReadPool pool = new ReadPool(1, 4);
   private final RequestHandler requests =
       Handlers.of(
-          node, new Limits(1 << 20, 8), pool, new ResponseLimits(40_000, Duration.ofSeconds(20)));
+          node,
+          new Limits(1 << 20, 8),
+          pool,
+          new ResponseLimits(Plans.fixed(40_000), Duration.ofSeconds(20)));
   private final LockWaiters claims =
       new LockWaiters(
           node,
@@ -141,7 +144,7 @@ class ElectionObserverTest {
     var client = new Client();
     long revision = node.store.revision();
     proclaim(revision + 1, "b");
-    client.held = WatchLimits.STANDARD.held();
+    client.held = FakeNode.POOL_BYTES;
     client.observer.taken();
     proclaim(revision + 2, "c");
     var told = client.told.stream().map(ByteString::toStringUtf8).toList();

@@ -7,6 +7,7 @@ import dev.kelvin.group.MemberMetrics;
 import dev.kelvin.lease.LeaseTimes;
 import dev.kelvin.membership.MemberChanges;
 import dev.kelvin.membership.NodeState;
+import dev.kelvin.memory.Plans;
 import dev.kelvin.peer.PeerMeters;
 import dev.kelvin.runtime.LocalMember;
 import dev.kelvin.runtime.Node;
@@ -26,6 +27,7 @@ public final class FakeNode implements Node {
   public static final long CLUSTER = 0xc1;
   public static final long MEMBER = 0xfedcba9876543210L;
   public static final long TERM = 7;
+  public static final long POOL_BYTES = 32 << 20;
 
   public final FakeStore store = new FakeStore();
   public final FakeReplica replica = new FakeReplica(store);
@@ -55,7 +57,9 @@ public final class FakeNode implements Node {
 
   public volatile int defragmentations;
 
-  private final Watches watches = new Watches(store, WatchLimits.STANDARD);
+  private final Watches watches =
+      new Watches(
+          store, new WatchLimits(16 << 20, 256 << 10, 1 << 20, 16 << 20, Plans.fixed(POOL_BYTES)));
   private final LeaseTimes leaseTimes = new FakeLeaseTimes(replica, store);
   private final MemberMetrics metrics = IdleMember.metrics();
 

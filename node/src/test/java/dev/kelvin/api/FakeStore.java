@@ -28,13 +28,15 @@ import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.proto.users.AuthCommand;
 import dev.kelvin.store.Alarm;
 import dev.kelvin.store.Change;
+import dev.kelvin.store.ChangesRead;
 import dev.kelvin.store.CommandKind;
 import dev.kelvin.store.Effort;
 import dev.kelvin.store.Lease;
+import dev.kelvin.store.LeaseKeys;
 import dev.kelvin.store.Outcome;
+import dev.kelvin.store.RangeCursor;
 import dev.kelvin.store.Reader;
 import dev.kelvin.store.SnapshotExport;
-import dev.kelvin.store.StreamedRange;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -174,11 +176,13 @@ public final class FakeStore implements Reader {
   }
 
   @Override
-  public Outcome range(RangeRequest request, boolean memoryOnly) {
+  public Outcome lookup(RangeRequest request) {
+    var found = range(request);
+    return cold ? null : found;
+  }
+
+  private Outcome.Done range(RangeRequest request) {
     breakIfBroken();
-    if (cold && memoryOnly) {
-      return null;
-    }
     var response = RangeResponse.newBuilder().setHeader(at(revision.get()));
     var kv = data.get(request.getKey());
     if (kv != null) {
@@ -188,14 +192,28 @@ public final class FakeStore implements Reader {
   }
 
   @Override
-  public Outcome range(RangeRequest request, long maxBytes, Effort effort) {
+  public RangeCursor cursor(RangeRequest request, long pageBytes) {
     reading.run();
-    return range(request, false);
-  }
+    var found = range(request);
+    return new RangeCursor() {
+      @Override
+      public Progress step(int keys) {
+        return new Progress(true, false, found.response().getSerializedSize(), 0, 0);
+      }
 
-  @Override
-  public Outcome page(RangeRequest request, long maxBytes) {
-    return range(request, false);
+      @Override
+      public Outcome outcome() {
+        return found;
+      }
+
+      @Override
+      public byte[] next(int bytes) {
+        throw new UnsupportedOperationException("no response is long");
+      }
+
+      @Override
+      public void close() {}
+    };
   }
 
   @Override
@@ -210,11 +228,6 @@ public final class FakeStore implements Reader {
   @Override
   public long lengthInMemory(RangeRequest request) {
     return request.getRangeEnd().isEmpty() ? 0 : -1;
-  }
-
-  @Override
-  public StreamedRange list(RangeRequest request) {
-    throw new UnsupportedOperationException();
   }
 
   @Override

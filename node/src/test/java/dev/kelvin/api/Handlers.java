@@ -3,6 +3,7 @@ package dev.kelvin.api;
 import com.google.protobuf.ByteString;
 import dev.kelvin.login.Authenticator;
 import dev.kelvin.login.LoginSettings;
+import dev.kelvin.memory.MemoryPlan;
 import dev.kelvin.runtime.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,7 +26,11 @@ public final class Handlers {
   }
 
   public static RequestHandler of(Node node, Limits limits, ReadPool pool) {
-    return of(node, limits, pool, ResponseLimits.standard());
+    return of(
+        node,
+        limits,
+        pool,
+        new ResponseLimits(MemoryPlan.ofHeap(256 << 20), Duration.ofSeconds(20)));
   }
 
   public static RequestHandler of(

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.error.ApiError;
+import dev.kelvin.memory.Plans;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import java.time.Duration;
@@ -17,7 +18,7 @@ class LargeTransactionsTest {
   private static final Limits LIMITS = new Limits(1 << 20, 10_000);
 
   private LargeTransactions transactions =
-      new LargeTransactions(LIMITS, 1 << 20, Duration.ofHours(1));
+      new LargeTransactions(LIMITS, Plans.pool(1 << 20), Duration.ofHours(1));
   private final List<Exchange> begun = new ArrayList<>();
 
   private RecordedExchange send(int operations) {
@@ -80,7 +81,7 @@ class LargeTransactionsTest {
 
   @Test
   void oneThatWaitedForTooLongIsRefusedAndKeepsNoMemory() {
-    transactions = new LargeTransactions(LIMITS, 1 << 20, Duration.ofMillis(10));
+    transactions = new LargeTransactions(LIMITS, Plans.pool(1 << 20), Duration.ofMillis(10));
     send(10_000);
     assertEquals(ApiError.TOO_MANY_REQUESTS, send(10_000).answer());
     begun.getFirst().refuse(ApiError.TIMEOUT);

@@ -2,7 +2,9 @@ package dev.kelvin.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.kelvin.memory.Plans;
 import dev.kelvin.store.CommandKind;
+import dev.kelvin.store.Lease;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -10,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class LeaseQuotaTest {
   private final FakeNode node = new FakeNode();
-  private final LeaseQuota quota = new LeaseQuota(20);
+  private final LeaseQuota quota = new LeaseQuota(Plans.fixed(16 * Lease.HEAP_BYTES));
 
   private List<CommandKind> refusedWith(int leases) {
     for (int id = 1; id <= leases; id++) {

@@ -19,6 +19,7 @@ import dev.kelvin.replica.Replica.Failure;
 import dev.kelvin.sim.SimStoreDirectory;
 import dev.kelvin.store.Change;
 import dev.kelvin.store.CommandKind;
+import dev.kelvin.store.Cursors;
 import dev.kelvin.store.Effort;
 import dev.kelvin.store.Feed;
 import dev.kelvin.store.Outcome;
@@ -164,7 +165,7 @@ class LockRetryTest {
 
   private boolean locked() {
     var key = RangeRequest.newBuilder().setKey(LockKeys.key(NAME, LEASE)).build();
-    return ((RangeResponse) ((Outcome.Done) store.range(key, false)).response()).getCount() > 0;
+    return ((RangeResponse) ((Outcome.Done) Cursors.range(store, key)).response()).getCount() > 0;
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.memory.Plans;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.PutResponse;
 import dev.kelvin.proto.mvccpb.KeyValue;
@@ -28,7 +29,8 @@ class MeasuredResponseTest {
   private final FakeNode node = new FakeNode();
   private final ReadPool pool = new ReadPool(1, 1);
   private final RequestHandler requests =
-      Handlers.of(node, new Limits(100, 4), pool, new ResponseLimits(BUDGET, PATIENCE));
+      Handlers.of(
+          node, new Limits(100, 4), pool, new ResponseLimits(Plans.fixed(BUDGET), PATIENCE));
 
   @AfterEach
   void close() {
@@ -58,13 +60,13 @@ class MeasuredResponseTest {
 
   @Test
   void aResponseThatIsBuiltAgainCountsOnceAndNotAfterATimeout() {
-    var growth = new MemoryBudget(BUDGET);
+    var growth = Plans.pool(BUDGET).reserve();
     var response = new MeasuredResponse(new RecordedExchange(false), 0, growth, PATIENCE);
     for (int attempt = 0; attempt < 3; attempt++) {
       assertSame(GROWN, response.charge(GROWN));
     }
     response.refuse(ApiError.TIMEOUT);
     response.charge(GROWN);
-    assertEquals(0, growth.taken());
+    assertEquals(0, growth.bytes());
   }
 }

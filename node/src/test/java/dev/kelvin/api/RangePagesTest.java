@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
+import dev.kelvin.memory.Plans;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
@@ -84,7 +85,7 @@ class RangePagesTest implements RangePages.Audience {
     feed.apply();
     var node = new FakeNode();
     node.reader = store;
-    var memory = new ResponseLimits(4 << 20, Duration.ofHours(1));
+    var memory = new ResponseLimits(Plans.fixed(4 << 20), Duration.ofHours(1));
     return Handlers.of(node, new Limits(VALUE_BYTES, 8), pool, memory);
   }
 

@@ -3,12 +3,14 @@ package dev.kelvin.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.membership.NodeState;
+import dev.kelvin.memory.Plans;
 import dev.kelvin.proto.etcdserverpb.CompactionRequest;
 import dev.kelvin.proto.etcdserverpb.HashKVRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
@@ -22,6 +24,7 @@ import dev.kelvin.store.Outcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -193,7 +196,7 @@ class RequestHandlerTest {
     node.store.apply(CommandKind.PUT, putRequest(30_000).toByteArray());
     var other = range(true).toBuilder().setKey(ByteString.copyFromUtf8("missing")).build();
     try (var reads = new ReadPool(1, 4)) {
-      var answers = new ResponseLimits(40_000, Duration.ofSeconds(20));
+      var answers = new ResponseLimits(Plans.fixed(40_000), Duration.ofSeconds(20));
       var scarce = Handlers.of(node, new Limits(MAX_BYTES, 4), reads, answers);
       scarce.page(range(true), 1 << 20, exchange);
       assertInstanceOf(Outcome.Done.class, exchange.answer());
@@ -214,7 +217,7 @@ class RequestHandlerTest {
   void aClientThatLeavesResponsesUnreadWaitsForMemoryForShortOnesToo() {
     node.store.apply(CommandKind.PUT, putRequest(5_000).toByteArray());
     try (var reads = new ReadPool(1, 4)) {
-      var answers = new ResponseLimits(6_000, Duration.ofSeconds(20));
+      var answers = new ResponseLimits(Plans.fixed(6_000), Duration.ofSeconds(20));
       var scarce = Handlers.of(node, new Limits(MAX_BYTES, 4), reads, answers);
       exchange.unread = 20_000;
       scarce.range(range(true), exchange);
@@ -264,7 +267,13 @@ class RequestHandlerTest {
     node.replica.outcome = new Outcome.PutDone(2);
     var txn = new RecordedExchange(false);
     requests.txn(request, request.toByteArray(), txn);
-    assertTrue(Uninterruptibles.awaitUninterruptibly(measuring, Duration.ofSeconds(10)));
+    assertTimeoutPreemptively(
+        Duration.ofSeconds(10),
+        () -> {
+          while (!measuring.await(1, TimeUnit.MILLISECONDS)) {
+            txn.runDue();
+          }
+        });
     requests.range(range(true), exchange);
     assertInstanceOf(Outcome.Done.class, exchange.answer());
     answered.countDown();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.memory.Plans;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
@@ -34,7 +35,10 @@ class RequestMemoryTest {
   private final ReadPool pool = new ReadPool(1, 1024);
   private final RequestHandler requests =
       Handlers.of(
-          node, new Limits(1 << 20, 128), pool, new ResponseLimits(BUDGET, Duration.ofSeconds(20)));
+          node,
+          new Limits(1 << 20, 128),
+          pool,
+          new ResponseLimits(Plans.fixed(BUDGET), Duration.ofSeconds(20)));
 
   RequestMemoryTest() {
     node.replica.holdBack = true;
@@ -126,12 +130,12 @@ class RequestMemoryTest {
 
   @Test
   void longKeysAreLimitedAndShortOnesStillServed() {
-    var waiting = fill(() -> get(15_000), 15_000);
+    var waiting = fill(() -> get(17_000), 17_000);
     var small = get(100);
     node.replica.release();
     assertInstanceOf(Outcome.Done.class, small.answer());
     waiting.forEach(exchange -> assertInstanceOf(Outcome.Done.class, exchange.answer()));
-    assertEquals(waiting.size(), fill(() -> get(15_000), 15_000).size());
+    assertEquals(waiting.size(), fill(() -> get(17_000), 17_000).size());
   }
 
   @Test

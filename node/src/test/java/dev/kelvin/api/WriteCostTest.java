@@ -44,7 +44,7 @@ class WriteCostTest {
     var cost = new WriteCost(2048, Integer.MAX_VALUE, Integer.MAX_VALUE, 600);
     assertEquals(ApiError.TOO_MANY_OPS, cost.refusal(new Limits(1024, 599)));
     assertEquals(ApiError.TOO_LARGE, cost.refusal(new Limits(1024, 600)));
-    assertTrue(cost.refusal(new Limits(2048, 600)).text().endsWith("a larger heap (-Xmx)"));
+    assertTrue(cost.refusal(new Limits(2048, 600)).text().endsWith("more memory (--memory)"));
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.kelvin.fuzz;
 
 import dev.kelvin.checker.process.FreePorts;
 import dev.kelvin.checker.process.NodeProcess;
+import dev.kelvin.checker.process.Place;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ final class Nodes implements AutoCloseable {
    */
   Nodes(Path directory, int count, Set<Protocol> open) {
     for (int i = 0; i < count; i++) {
-      var process = new NodeProcess(directory, "n" + (i + 1));
+      var process = new NodeProcess(directory, "n" + (i + 1), Place.onLoopback().withHeap(256));
       var host = process.place.host();
       int cache = FreePorts.take();
       int json = FreePorts.take();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
+import dev.kelvin.checker.process.Place;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
@@ -48,7 +49,8 @@ class HttpLimitsIT {
 
   @BeforeAll
   static void start() {
-    node = new NodeProcess(dir, "n1").start("--bootstrap").awaitReady();
+    var place = Place.onLoopback().withHeap(256);
+    node = new NodeProcess(dir, "n1", place).start("--bootstrap").awaitReady();
     http = HttpClient.newHttpClient();
   }
 

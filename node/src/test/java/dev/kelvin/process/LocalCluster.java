@@ -1,6 +1,7 @@
 package dev.kelvin.process;
 
 import dev.kelvin.checker.process.NodeProcess;
+import dev.kelvin.checker.process.Place;
 import dev.kelvin.checker.process.ServerProcess;
 import dev.kelvin.proto.etcdserverpb.HashKVRequest;
 import io.grpc.StatusRuntimeException;
@@ -55,7 +56,7 @@ final class LocalCluster implements AutoCloseable {
   }
 
   NodeProcess add(String name) {
-    var node = new NodeProcess(directory, name);
+    var node = new NodeProcess(directory, name, Place.onLoopback().withHeap(256));
     nodes.add(node);
     return node;
   }

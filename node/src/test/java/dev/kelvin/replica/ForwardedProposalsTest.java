@@ -3,6 +3,7 @@ package dev.kelvin.replica;
 import static dev.kelvin.replica.SimulatedMember.LEADER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.kelvin.memory.Plans;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.PeerMessage.Forward;
 import dev.kelvin.peer.PeerMessage.ForwardRefused;
@@ -27,7 +28,7 @@ class ForwardedProposalsTest implements Replica.Completion {
   private final List<Failure> failures = new ArrayList<>();
   private final RaftReplica replica =
       member.replica(
-          new ReplicaConfig(1, 77, 256, 64 << 10, 256, 100, 1 << 20, 0),
+          new ReplicaConfig(1, 77, 256, Plans.pool(64 << 10), 256, 100, 1 << 20, 0),
           message -> {
             if (message instanceof ForwardRefused refused) {
               refusals.add(refused.reason());

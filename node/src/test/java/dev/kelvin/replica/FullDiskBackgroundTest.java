@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.log.LogConfig;
+import dev.kelvin.memory.Plans;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.HardState;
@@ -83,7 +84,7 @@ class FullDiskBackgroundTest implements Transport {
     var events = SimulatedMember.ignoredEvents();
     var space = new DiskSpace();
     return new BackgroundLoop(
-        new ReplicaConfig(1, 77, 256, 1 << 20, 256, 100, 8 << 10, 0),
+        new ReplicaConfig(1, 77, 256, Plans.pool(1 << 20), 256, 100, 8 << 10, 0),
         log,
         stateMachine,
         this,

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.log.FileDisk;
 import dev.kelvin.log.LogConfig;
+import dev.kelvin.memory.Plans;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.Entry;
@@ -83,7 +84,7 @@ class InterruptedInstallTest implements StateMachine.Listener, ReplicaEvents, Tr
 
   private void start() {
     new RaftReplica(
-        ReplicaConfig.defaults(1, 77, 100),
+        ReplicaConfig.defaults(1, 77, 100, Plans.pool(64 << 20)),
         RaftConfig.defaults(1),
         log,
         store,

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.auth.Principal;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.memory.Plans;
 import dev.kelvin.replica.Replica.Completion;
 import dev.kelvin.replica.Replica.Failure;
 import dev.kelvin.store.CommandCodec;
@@ -30,7 +31,7 @@ class PendingProposalsTest {
       };
 
   private static PendingProposals requests(int capacity, long maxBytes) {
-    return new PendingProposals(capacity, new ProposalMemory(maxBytes).own, 0);
+    return new PendingProposals(capacity, new ProposalMemory(Plans.pool(maxBytes)).own, 0);
   }
 
   private static PendingProposals.Pending register(PendingProposals requests, int size) {

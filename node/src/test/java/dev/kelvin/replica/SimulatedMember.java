@@ -2,6 +2,7 @@ package dev.kelvin.replica;
 
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.log.LogConfig;
+import dev.kelvin.memory.Plans;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.HardState;
@@ -37,7 +38,8 @@ final class SimulatedMember implements AutoCloseable {
    * @param messages receives what the replica sends to other members
    */
   RaftReplica replica(Consumer<PeerMessage> messages) {
-    return replica(ReplicaConfig.defaults(1, incarnations.nextLong(), 100), messages);
+    return replica(
+        ReplicaConfig.defaults(1, incarnations.nextLong(), 100, Plans.pool(64 << 20)), messages);
   }
 
   RaftReplica replica(ReplicaConfig config, Consumer<PeerMessage> messages) {

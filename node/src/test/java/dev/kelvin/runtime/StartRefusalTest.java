@@ -29,6 +29,7 @@ import dev.kelvin.raft.EntryKind;
 import dev.kelvin.raft.HardState;
 import dev.kelvin.store.CommandCodec;
 import dev.kelvin.store.CommandKind;
+import dev.kelvin.store.Cursors;
 import dev.kelvin.store.FileStoreDirectory;
 import dev.kelvin.store.Member;
 import dev.kelvin.store.MemberChange;
@@ -456,7 +457,7 @@ public class StartRefusalTest {
     try (var store = Storage.openStore(FileStoreDirectory.open(store()), config(dir).storage())) {
       assertTrue(store.failure().isEmpty());
       var read = RangeRequest.newBuilder().setKey(key).build();
-      var e = assertThrows(StoreException.class, () -> store.range(read, false));
+      var e = assertThrows(StoreException.class, () -> Cursors.range(store, read));
       assertTrue(e.getMessage().startsWith("the store is damaged"), e.getMessage());
       assertTrue(e.getMessage().contains(largest.getFileName().toString()), e.getMessage());
       assertEquals(e, store.failure().orElseThrow());

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
+import dev.kelvin.store.Cursors;
 import dev.kelvin.store.Outcome;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -54,7 +55,7 @@ class LeaseSimulationTest {
         RangeRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8("lease/"))
             .setRangeEnd(ByteString.copyFromUtf8("lease0"));
-    var outcome = node.store().range(all.setCountOnly(true).build(), false);
+    var outcome = Cursors.range(node.store(), all.setCountOnly(true).build());
     return ((RangeResponse) ((Outcome.Done) outcome).response()).getCount();
   }
 }

@@ -5,6 +5,7 @@ import dev.kelvin.checker.Request;
 import dev.kelvin.checker.Violation;
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.log.FatalLogException;
+import dev.kelvin.memory.Plans;
 import dev.kelvin.raft.Message.InstallSnapshot;
 import dev.kelvin.raft.RaftConfig;
 import dev.kelvin.raft.SnapshotMeta;
@@ -96,7 +97,7 @@ final class Life implements ReplicaEvents {
             member,
             random.nextLong(),
             256,
-            1 << 20,
+            Plans.pool(1 << 20),
             256,
             REQUEST_TIMEOUT_TICKS,
             world.maxLogBytes(),

@@ -6,6 +6,7 @@ import dev.kelvin.checker.Operation.Unknown;
 import dev.kelvin.checker.Request;
 import dev.kelvin.checker.client.Messages;
 import dev.kelvin.replica.Replica;
+import dev.kelvin.store.Cursors;
 import dev.kelvin.store.Outcome;
 import dev.kelvin.store.Reader;
 import java.util.LinkedHashSet;
@@ -46,7 +47,7 @@ final class SimServer {
   }
 
   private void read(Request.Range range, Consumer<Result> answer) {
-    finish(answer, Etcd.result(reader.range(Messages.range(range), false)));
+    finish(answer, Etcd.result(Cursors.range(reader, Messages.range(range))));
   }
 
   private void finish(Consumer<Result> answer, Result result) {

@@ -2,9 +2,11 @@ package dev.kelvin.sim;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.Violation;
+import dev.kelvin.memory.Plans;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.mvccpb.Event;
+import dev.kelvin.store.Cursors;
 import dev.kelvin.store.Outcome;
 import dev.kelvin.watch.WatchLimits;
 import dev.kelvin.watch.WatchRequest;
@@ -28,7 +30,7 @@ final class Watching {
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
   /** So small that many a revision is larger. */
-  static final WatchLimits LIMITS = new WatchLimits(16 << 10, 100, 100, 400, 1 << 20, 1 << 30);
+  static final WatchLimits LIMITS = new WatchLimits(16 << 10, 100, 100, 400, Plans.fixed(1 << 20));
 
   private static final long PART_BYTES = 20;
 
@@ -106,7 +108,7 @@ final class Watching {
 
   private static RangeResponse everything(SimNode node) {
     var all = RangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).build();
-    return (RangeResponse) ((Outcome.Done) node.store().range(all, false)).response();
+    return (RangeResponse) ((Outcome.Done) Cursors.range(node.store(), all)).response();
   }
 
   private static Violation wrong(String text, Object... of) {

@@ -7,6 +7,7 @@ import static dev.kelvin.store.Feed.put;
 import static dev.kelvin.store.Feed.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.kelvin.memory.MemoryPlan;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.mvccpb.KeyValue;
@@ -78,7 +79,16 @@ class ChangesTest {
   void aShortChangeSharesNoMemoryWithALongEntryBeforeIt() {
     var oneBatch =
         new StoreConfig(
-            8 << 20, 1L << 30, 1 << 20, 8 << 20, 4, 4, 4, false, CommandCodec.standard());
+            8 << 20,
+            1L << 30,
+            1 << 20,
+            8 << 20,
+            4,
+            4,
+            4,
+            false,
+            CommandCodec.standard(),
+            MemoryPlan.ofHeap(1 << 30));
     try (var store = Store.open(directory, oneBatch)) {
       var told = new ArrayList<Change>();
       store.listen(

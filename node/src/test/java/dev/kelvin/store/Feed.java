@@ -146,7 +146,7 @@ public final class Feed implements StateMachine.Listener {
   }
 
   RangeResponse read(RangeRequest request) {
-    return (RangeResponse) ((Outcome.Done) store.range(request, false)).response();
+    return (RangeResponse) ((Outcome.Done) Cursors.range(store, request)).response();
   }
 
   @Override

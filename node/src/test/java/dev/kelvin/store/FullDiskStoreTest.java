@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kelvin.memory.MemoryPlan;
 import dev.kelvin.process.Tmpfs;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
@@ -25,7 +26,16 @@ class FullDiskStoreTest {
   /** Memory for less than what the deletion of all keys writes. */
   private static final StoreConfig SMALL =
       new StoreConfig(
-          8 << 20, 2 << 20, 1 << 20, 64 << 10, 128, 512, 128, true, CommandCodec.standard());
+          8 << 20,
+          2 << 20,
+          1 << 20,
+          64 << 10,
+          128,
+          512,
+          128,
+          true,
+          CommandCodec.standard(),
+          MemoryPlan.ofHeap(1 << 30));
 
   @TempDir Path dir;
 

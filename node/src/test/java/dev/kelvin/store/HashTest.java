@@ -85,7 +85,8 @@ class HashTest {
       new Feed(store).run(put("a", "1"));
       store.flush();
     }
-    var database = Database.open(directory.env(), directory.live(), StoreConfig.simulated(), false);
+    var database =
+        new CachedDatabase(directory.env(), directory.live(), StoreConfig.simulated(), false);
     assertTrue(database.acquire());
     var closing = Thread.ofPlatform().unstarted(database::retire);
     try (var source = DatabaseSource.snapshot(database)) {
@@ -94,8 +95,8 @@ class HashTest {
         Thread.onSpinWait();
       }
       var hash = new StateHash(source);
-      assertThrows(StreamedRange.GoneException.class, () -> hash.hash(0));
-      assertThrows(StreamedRange.GoneException.class, hash::hash);
+      assertThrows(RangeCursor.GoneException.class, () -> hash.hash(0));
+      assertThrows(RangeCursor.GoneException.class, hash::hash);
     } finally {
       database.release();
     }

@@ -257,7 +257,8 @@ class LargeCommandTest {
     store.flush();
     var hash = store.hash(HashKVRequest.getDefaultInstance());
     store.close();
-    var database = Database.open(directory.env(), directory.live(), StoreConfig.simulated(), false);
+    var database =
+        new CachedDatabase(directory.env(), directory.live(), StoreConfig.simulated(), false);
     var meta = Meta.decode(database.get(Meta.ROW));
     try (var base = DatabaseSource.latest(database, meta);
         var write =

@@ -251,8 +251,8 @@ class SnapshotFileTest {
       assertEquals(
           ApiError.COMPACTED,
           ((Outcome.Failed)
-                  store.range(
-                      range("key-", "key.").toBuilder().setRevision(now - 1).build(), false))
+                  Cursors.range(
+                      store, range("key-", "key.").toBuilder().setRevision(now - 1).build()))
               .error());
       assertEquals(now, store.changes(revision, 0, (change, _) -> true).compacted());
       feed.run(put("key-0", "new"));

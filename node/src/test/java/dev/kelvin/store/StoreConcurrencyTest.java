@@ -8,6 +8,7 @@ import static dev.kelvin.store.Feed.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kelvin.memory.MemoryPlan;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
@@ -32,7 +33,17 @@ class StoreConcurrencyTest {
   void aReaderSeesTheStateOfTheRevisionInTheHeader() throws Exception {
     // A cache of a few versions only: the paths by cache, by database and by snapshot all occur.
     var config =
-        new StoreConfig(1 << 20, 64 << 20, 300, 2 << 10, 4, 4, 4, false, CommandCodec.standard());
+        new StoreConfig(
+            1 << 20,
+            64 << 20,
+            300,
+            2 << 10,
+            4,
+            4,
+            4,
+            false,
+            CommandCodec.standard(),
+            MemoryPlan.ofHeap(1 << 30));
     try (var store = Store.open(new SimStoreDirectory(), config);
         var threads = Executors.newFixedThreadPool(4)) {
       var stop = new AtomicBoolean();
@@ -114,13 +125,14 @@ class StoreConcurrencyTest {
         if (i % 2 == 1 && revision > 1) {
           page.setRevision(revision);
         }
-        var response = (RangeResponse) ((Outcome.Done) store.range(page.build(), false)).response();
+        var response =
+            (RangeResponse) ((Outcome.Done) Cursors.range(store, page.build())).response();
         long asked = page.getRevision() > 0 ? revision : response.getHeader().getRevision();
         int there = keys.get((int) asked);
         assertEquals(there, response.getCount(), "at revision " + asked);
         var next = response.getKvs(0).getKey().concat(bytes("\0"));
         page.setRevision(asked).setKey(next);
-        response = (RangeResponse) ((Outcome.Done) store.range(page.build(), false)).response();
+        response = (RangeResponse) ((Outcome.Done) Cursors.range(store, page.build())).response();
         assertEquals(there - 1, response.getCount(), "in the next page");
       }
       return null;
@@ -166,7 +178,7 @@ class StoreConcurrencyTest {
     return () -> {
       long last = 0;
       while (!stop.get()) {
-        var response = (RangeResponse) ((Outcome.Done) store.range(request, false)).response();
+        var response = (RangeResponse) ((Outcome.Done) Cursors.range(store, request)).response();
         long revision = response.getHeader().getRevision();
         assertTrue(revision >= last, "revisions rise");
         last = revision;

@@ -118,7 +118,7 @@ class StoreInstallTest {
   }
 
   private static void whole(Store store) {
-    var response = (RangeResponse) done(store.range(range("key", "kez"), false)).response();
+    var response = (RangeResponse) done(Cursors.range(store, range("key", "kez"))).response();
     assertEquals(KEYS, response.getKvsCount());
     var values = response.getKvsList().stream().map(kv -> kv.getValue()).distinct().toList();
     assertEquals(1, values.size(), () -> "one state: " + values);
@@ -127,7 +127,7 @@ class StoreInstallTest {
   private static void old(Store store) {
     var request =
         RangeRequest.newBuilder(range("key", "kez")).setRevision(store.revision() - 1).build();
-    switch (store.range(request, false)) {
+    switch (Cursors.range(store, request)) {
       case Outcome.Done(var response) ->
           assertEquals(KEYS, ((RangeResponse) response).getKvsCount());
       case Outcome.Failed(var error) -> assertEquals(ApiError.COMPACTED, error);
@@ -136,7 +136,8 @@ class StoreInstallTest {
   }
 
   private static void single(Store store, boolean memoryOnly) {
-    var outcome = store.range(range("key-0007", ""), memoryOnly);
+    var key = range("key-0007", "");
+    var outcome = memoryOnly ? store.lookup(key) : Cursors.range(store, key);
     if (!memoryOnly || outcome != null) {
       assertEquals(1, ((RangeResponse) done(outcome).response()).getKvsCount());
     }

@@ -51,15 +51,15 @@ class StoreModelTest {
         leasesAreThoseOf(model, store);
         for (int i = 0; i < 10; i++) {
           var range = requests.range(model.revision());
-          assertEquals(model.range(range), store.range(range, false), range::toString);
-          var quick = store.range(range, true);
+          assertEquals(model.range(range), Cursors.range(store, range), range::toString);
+          var quick = store.lookup(range);
           assertTrue(quick == null || quick.equals(model.range(range)));
         }
         var reading = requests.readOnlyTxn(model.revision());
         assertEquals(model.run(reading), store.txn(reading), reading::toString);
         var listed = requests.range(model.revision());
         assertEquals(
-            model.range(listed), StreamedRangeTest.read(store, listed, 40), listed::toString);
+            model.range(listed), RangeCursorTest.read(store, listed, 40), listed::toString);
         partsAddUp(model, store, requests.range(model.revision()), 1 + random.nextInt(40));
         if (random.nextInt(4) == 0) {
           store.housekeep();
@@ -101,8 +101,9 @@ class StoreModelTest {
     var kvs = new ArrayList<KeyValue>();
     var part = whole;
     while (true) {
-      if (!(store.page(part.build(), maxBytes) instanceof Outcome.Done(RangeResponse page))) {
-        assertEquals(expected, store.page(whole.build(), maxBytes));
+      if (!(Cursors.page(store, part.build(), maxBytes)
+          instanceof Outcome.Done(RangeResponse page))) {
+        assertEquals(expected, Cursors.page(store, whole.build(), maxBytes));
         return;
       }
       int count = page.getMore() ? page.getKvsCount() - 1 : page.getKvsCount();
@@ -125,8 +126,7 @@ class StoreModelTest {
             (id, lease) -> {
               assertEquals(lease, store.lease(id));
               assertEquals(
-                  new Reader.LeaseKeys(lease, model.keys(id), model.revision()),
-                  store.leaseKeys(id));
+                  new LeaseKeys(lease, model.keys(id), model.revision()), store.leaseKeys(id));
             });
     assertNull(store.lease(99));
     assertNull(store.leaseKeys(99));

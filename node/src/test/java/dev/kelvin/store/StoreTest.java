@@ -7,8 +7,6 @@ import static dev.kelvin.store.Feed.put;
 import static dev.kelvin.store.Feed.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -87,8 +85,8 @@ class StoreTest {
       feed.run(put("k" + i, "v".repeat(1 << 20)));
     }
     var first = range("k", "l").toBuilder().setLimit(1).setSortOrder(SortOrder.ASCEND);
-    assertNotNull(store.range(first.setSortTarget(SortTarget.MOD).build(), 1L << 20, Effort.SHORT));
-    assertNull(store.range(first.setSortTarget(SortTarget.VALUE).build(), 1L << 20, Effort.SHORT));
+    assertTrue(RangeCursorTest.takesOneStep(store, first.setSortTarget(SortTarget.MOD).build()));
+    assertFalse(RangeCursorTest.takesOneStep(store, first.setSortTarget(SortTarget.VALUE).build()));
   }
 
   @Test
@@ -181,7 +179,7 @@ class StoreTest {
     feed.run(compaction(12));
     assertEquals(
         new Outcome.Failed(ApiError.COMPACTED),
-        store.range(range("a", "").toBuilder().setRevision(11).build(), false));
+        Cursors.range(store, range("a", "").toBuilder().setRevision(11).build()));
     assertEquals(new Outcome.Failed(ApiError.COMPACTED), feed.run(compaction(12)));
     assertEquals(new Outcome.Failed(ApiError.FUTURE_REVISION), feed.run(compaction(99)));
     var compacted = store.hash(HashKVRequest.getDefaultInstance());

@@ -6,16 +6,22 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.memory.MemoryPlan;
+import dev.kelvin.memory.Pool;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class VersionCacheTest {
-  private final VersionCache cache = new VersionCache(1 << 20);
+  private final VersionCache cache = new VersionCache(1 << 20, () -> Long.MAX_VALUE);
 
   @Test
   void aCachedVersionIsAlwaysTheNewest() {
@@ -106,5 +112,35 @@ class VersionCacheTest {
     var value = new byte[size];
     Arrays.fill(value, (byte) mod);
     return new Version(mod, 0, 1, mod, 0, ByteString.copyFrom(value));
+  }
+
+  @Test
+  void itGivesItsMemoryToPoolsAndTakesItBack() {
+    var plan = MemoryPlan.ofHeap(64 << 20);
+    var large = new VersionCache(16 << 20, plan::spareBytes);
+    plan.add(large);
+    var value = ByteString.copyFrom(new byte[1000]);
+    var keys = IntStream.range(0, 12_000).mapToObj(i -> ByteString.copyFromUtf8("k" + i)).toList();
+    LongConsumer fill =
+        mod ->
+            large.change(
+                () -> keys.forEach(key -> large.put(key, new Version(mod, 0, 1, 1, 0, value))));
+    fill.accept(1);
+    assertTrue(large.bytes() > 12_000_000);
+    try (var watches = plan.pool(Pool.CLIENTS).reserve()) {
+      assertTrue(watches.tryGrow(14 << 20));
+      fill.accept(2);
+      assertTrue(large.bytes() < 3 << 20, large.bytes() + " bytes");
+      assertEquals(
+          List.of(2L),
+          keys.stream()
+              .map(large::get)
+              .filter(Objects::nonNull)
+              .map(Version::mod)
+              .distinct()
+              .toList());
+    }
+    fill.accept(3);
+    assertTrue(large.bytes() > 10_000_000, large.bytes() + " bytes");
   }
 }

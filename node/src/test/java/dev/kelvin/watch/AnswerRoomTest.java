@@ -2,6 +2,7 @@ package dev.kelvin.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.kelvin.memory.Plans;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -12,7 +13,7 @@ class AnswerRoomTest {
   @ParameterizedTest
   @CsvSource({"1, false", "3, false", "50, false", "100, true"})
   void onlyManyClientsThatReadNothingStarveEachOther(int clients, boolean starved) {
-    var room = new AnswerRoom(32 << 20, () -> {});
+    var room = new AnswerRoom(Plans.pool(32 << 20), () -> {});
     long[] each = {0};
     while (room.fits(() -> each[0])) {
       each[0] += RESPONSE_BYTES;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.memory.Plans;
+import dev.kelvin.memory.Pool;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.store.Feed;
@@ -18,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Revisions with more in them than an answer takes, or than all clients' answers may together. */
 class LargeRevisionTest extends WatchFixture {
   private static final WatchLimits LIMITS =
-      new WatchLimits(1 << 20, 10_000, 10_000, 100_000, 500_000, 1 << 30);
+      new WatchLimits(1 << 20, 10_000, 10_000, 100_000, Plans.fixed(500_000));
 
   private final Watches watches = new Watches(store, LIMITS);
 
@@ -122,7 +124,7 @@ class LargeRevisionTest extends WatchFixture {
     stuck.forEach(client -> client.watch(revision));
     catchUp();
     long held = stuck.stream().mapToLong(Client::held).sum();
-    assertTrue(held <= LIMITS.held() + PART_BYTES, "held: " + held);
+    assertTrue(held <= LIMITS.memory().pool(Pool.EVENTS).maxBytes() + PART_BYTES, "held: " + held);
     assertTrue(watches.starved());
     var reading = new Client(watches);
     reading.watch(revision);

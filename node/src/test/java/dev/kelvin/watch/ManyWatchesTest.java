@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.sun.management.ThreadMXBean;
+import dev.kelvin.memory.Plans;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.store.Change;
 import dev.kelvin.store.Feed;
@@ -24,7 +25,7 @@ class ManyWatchesTest extends WatchFixture {
   /** The lists of all watches together hold 3000 events. */
   private static final WatchLimits SHORT_LISTS =
       new WatchLimits(
-          1 << 20, 256 << 10, 1 << 20, 3000L * PendingEvent.REFERENCE_BYTES, 1L << 30, 1 << 30);
+          1 << 20, 256 << 10, 1 << 20, 3000L * PendingEvent.REFERENCE_BYTES, Plans.fixed(1L << 30));
 
   private final AtomicInteger walks = new AtomicInteger();
 
@@ -58,7 +59,7 @@ class ManyWatchesTest extends WatchFixture {
 
   @Test
   void watchesThatResumeFarApartShareTheirScans() {
-    var limits = new WatchLimits(1 << 20, 256 << 10, VALUE_BYTES, 1 << 20, 1L << 30, 1 << 30);
+    var limits = new WatchLimits(1 << 20, 256 << 10, VALUE_BYTES, 1 << 20, Plans.fixed(1L << 30));
     int revisions = 200;
     deleteAtOnce(revisions);
     feed.run(Feed.put("quiet", ""));
@@ -130,7 +131,7 @@ class ManyWatchesTest extends WatchFixture {
   @Test
   void aLargeResponseIsNotBuiltForEachStreamThatHasToWait() {
     int keys = 14_000;
-    var limits = new WatchLimits(16 << 20, 16 << 10, 1 << 20, 16 << 20, 32 << 20, 1 << 30);
+    var limits = new WatchLimits(16 << 20, 16 << 10, 1 << 20, 16 << 20, Plans.fixed(32 << 20));
     try (var watches = new Watches(store, limits)) {
       var clients = IntStream.range(0, 10_000).mapToObj(_ -> new Client(watches)).toList();
       for (var client : clients) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.memory.Plans;
 import dev.kelvin.proto.mvccpb.Event;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.raft.Entry;
@@ -173,7 +174,7 @@ class WatchModelTest {
   private final Store source = open();
   private final Store store = open();
   private final Watches watches =
-      new Watches(store, new WatchLimits(16 << 20, 64, 64, 256, 1 << 20, 1 << 30));
+      new Watches(store, new WatchLimits(16 << 20, 64, 64, 256, Plans.fixed(1 << 20)));
   private final List<Told> ended = new ArrayList<>();
   private final List<Change> history = new ArrayList<>();
 

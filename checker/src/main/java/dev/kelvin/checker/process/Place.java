@@ -21,4 +21,9 @@ public record Place(
   public Place startedBy(List<String> other) {
     return new Place(other, host, clientPort, peerPort, httpPort);
   }
+
+  /** The same place for a Kelvin node whose limits do not depend on the machine. */
+  public Place withHeap(int mib) {
+    return startedBy(List.of("env", "KELVIN_JAVA_OPTS=-Xmx" + mib + "m"));
+  }
 }

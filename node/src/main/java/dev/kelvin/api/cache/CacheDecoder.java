@@ -149,7 +149,7 @@ final class CacheDecoder implements RequestDecoder {
     if (bytes <= FREE || bytes <= reserved) {
       return true;
     }
-    if (!connection.budget().take(bytes - reserved)) {
+    if (!connection.budget().admit(bytes - reserved)) {
       return false;
     }
     reserved = bytes;
@@ -157,7 +157,7 @@ final class CacheDecoder implements RequestDecoder {
   }
 
   private void giveBack() {
-    connection.budget().giveBack(reserved);
+    connection.budget().shrink(reserved);
     reserved = 0;
   }
 
@@ -206,7 +206,7 @@ final class CacheDecoder implements RequestDecoder {
   private int hold(int bytes) {
     giveBack();
     int held = bytes + Operation.OVERHEAD;
-    return connection.budget().take(held) ? held : -1;
+    return connection.budget().admit(held) ? held : -1;
   }
 
   private Operation get(ByteBuf in, int length) {

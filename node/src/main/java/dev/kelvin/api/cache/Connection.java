@@ -1,7 +1,7 @@
 package dev.kelvin.api.cache;
 
-import dev.kelvin.api.MemoryBudget;
 import dev.kelvin.login.Caller;
+import dev.kelvin.memory.Reservation;
 import dev.kelvin.transport.CommonName;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -52,7 +52,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   private final Function<Connection, RequestDecoder> protocol;
   private final TcpServerMeter meter;
-  private final MemoryBudget budget;
+  private final Reservation budget;
   private final ConnectionTimeouts patience;
   private final ArrayDeque<Operation> underWay = new ArrayDeque<>();
   private final ReadWindow reads = new ReadWindow(underWay);
@@ -96,7 +96,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   Connection(
       Function<Connection, RequestDecoder> protocol,
       TcpServerMeter meter,
-      MemoryBudget budget,
+      Reservation budget,
       long nanos) {
     this.protocol = protocol;
     this.meter = meter;
@@ -108,7 +108,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     return context.channel().eventLoop();
   }
 
-  MemoryBudget budget() {
+  Reservation budget() {
     return budget;
   }
 
@@ -215,7 +215,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /** Called when the answer of an operation is known. */
   void answered(Operation operation) {
     if (closed) {
-      budget.giveBack(operation.held());
+      budget.shrink(operation.held());
       return;
     }
     if (operation.alone()) {
@@ -275,12 +275,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
     } while (out.readableBytes() < WRITE_BYTES && settleOldest());
     // The requests are gone. Their short answers can wait long for the client.
     long unsent = Math.min(held, out.readableBytes());
-    budget.giveBack(held - unsent);
+    budget.shrink(held - unsent);
     while (out.readableBytes() > WRITE_BYTES) {
       // The timeouts see that a client reads when it has taken a whole piece.
       context.write(out.readRetainedSlice(WRITE_BYTES));
     }
-    context.write(out).addListener(done -> budget.giveBack(unsent));
+    context.write(out).addListener(done -> budget.shrink(unsent));
     return true;
   }
 
@@ -377,11 +377,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
     arrived.release();
     arrived = Unpooled.EMPTY_BUFFER;
     if (waiting != null) {
-      budget.giveBack(waiting.held());
+      budget.shrink(waiting.held());
     }
     for (var operation : underWay) {
       if (operation.answered() || operation.postponed()) {
-        budget.giveBack(operation.held());
+        budget.shrink(operation.held());
       }
     }
     underWay.clear();

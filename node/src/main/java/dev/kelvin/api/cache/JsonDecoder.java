@@ -150,7 +150,7 @@ final class JsonDecoder implements RequestDecoder {
       return true;
     }
     int wanted = (int) Math.min(maxLine, 2L * bytes);
-    if (!connection.budget().take(wanted - reserved)) {
+    if (!connection.budget().admit(wanted - reserved)) {
       return false;
     }
     reserved = wanted;
@@ -158,7 +158,7 @@ final class JsonDecoder implements RequestDecoder {
   }
 
   private void giveBack() {
-    connection.budget().giveBack(reserved);
+    connection.budget().shrink(reserved);
     reserved = 0;
   }
 
@@ -168,7 +168,7 @@ final class JsonDecoder implements RequestDecoder {
 
   private Operation line(ByteBuf in, int length) {
     int held = 2 * length + Operation.OVERHEAD;
-    if (!connection.budget().take(held)) {
+    if (!connection.budget().admit(held)) {
       in.skipBytes(length + 1);
       return noRoom();
     }

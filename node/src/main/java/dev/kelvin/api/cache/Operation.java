@@ -2,9 +2,9 @@ package dev.kelvin.api.cache;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.api.Exchange;
-import dev.kelvin.api.MemoryBudget;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
+import dev.kelvin.memory.Reservation;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.Executor;
@@ -30,7 +30,7 @@ abstract class Operation implements Exchange {
    * @param key key that the request reads or writes; null for none
    * @param write whether the request changes the key
    * @param size bytes of the request
-   * @param held bytes of the {@link MemoryBudget} that are taken for the request
+   * @param held bytes of the {@link Reservation} that are taken for the request
    */
   Operation(Connection connection, ByteString key, boolean write, int size, int held) {
     this.connection = connection;
@@ -52,7 +52,7 @@ abstract class Operation implements Exchange {
     return size;
   }
 
-  /** Bytes of the {@link MemoryBudget} to give back when the answer has been sent. */
+  /** Bytes of the {@link Reservation} to give back when the answer has been sent. */
   final int held() {
     return held;
   }
@@ -88,7 +88,7 @@ abstract class Operation implements Exchange {
     if (postponed) {
       return false;
     }
-    if (!connection.budget().take(bytes)) {
+    if (!connection.budget().admit(bytes)) {
       refuse(ApiError.TOO_MANY_REQUESTS);
       return false;
     }
@@ -100,7 +100,7 @@ abstract class Operation implements Exchange {
 
   /** Drops the result of an answered read, which is postponed then. */
   void takeBack() {
-    connection.budget().giveBack(valueBytes);
+    connection.budget().shrink(valueBytes);
     held -= valueBytes;
     valueBytes = 0;
     revision = 0;

@@ -1,8 +1,9 @@
 package dev.kelvin.api.cache;
 
-import dev.kelvin.api.MemoryBudget;
 import dev.kelvin.api.RequestHandler;
 import dev.kelvin.login.Caller;
+import dev.kelvin.memory.MemoryPool;
+import dev.kelvin.memory.Pool;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.transport.BoundedServerChannel;
 import dev.kelvin.transport.FileDescriptors;
@@ -38,9 +39,6 @@ public final class TcpServers implements AutoCloseable {
     static final Bounds STANDARD = new Bounds(1024, TimeUnit.SECONDS.toNanos(30));
   }
 
-  /** All connections together may hold the heap's size divided by this number. */
-  private static final int SHARE_OF_MEMORY = 8;
-
   private static final long DRAIN_MILLIS = 2_000;
 
   /**
@@ -54,7 +52,7 @@ public final class TcpServers implements AutoCloseable {
   private final Node node;
   private final RequestHandler requests;
   private final NodeInviter joins;
-  private final MemoryBudget budget;
+  private final MemoryPool memory;
   private final PortTls tls;
   private final int eventLoops;
   private final Bounds bounds;
@@ -79,8 +77,7 @@ public final class TcpServers implements AutoCloseable {
     this.tls = tls;
     this.eventLoops = eventLoops;
     joins = new NodeInviter(node);
-    long memory = Runtime.getRuntime().maxMemory() / SHARE_OF_MEMORY;
-    budget = new MemoryBudget(Math.max(memory, 4L * requests.limits().maxRequestBytes()));
+    memory = requests.memory().pool(Pool.REQUESTS);
   }
 
   /**
@@ -119,7 +116,7 @@ public final class TcpServers implements AutoCloseable {
             .channelFactory(
                 () ->
                     new BoundedServerChannel(
-                        bounds.connections, FileDescriptors::take, meter::refuse))
+                        bounds::connections, FileDescriptors::take, meter::refuse))
             .childHandler(new Entrance(meter, protocol))
             .option(ChannelOption.SO_BACKLOG, bounds.connections)
             .option(ChannelOption.SO_REUSEADDR, true)
@@ -156,13 +153,15 @@ public final class TcpServers implements AutoCloseable {
       channel.closeFuture().addListener(closed -> meter.closed());
       connections.add(channel);
       tls.tcpEntry().ifPresent(entry -> channel.pipeline().addLast(entry));
-      channel.pipeline().addLast(new Connection(protocol, meter, budget, bounds.patienceNanos));
+      channel
+          .pipeline()
+          .addLast(new Connection(protocol, meter, memory.reserveSmall(), bounds.patienceNanos));
     }
   }
 
-  /** Returns the bytes that the connections of all ports hold. */
+  /** Returns the bytes that requests hold. */
   long held() {
-    return budget.taken();
+    return memory.usedBytes();
   }
 
   /** Returns the meters of all ports that were opened. */

@@ -9,7 +9,7 @@ import dev.kelvin.store.Outcome;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import java.nio.ByteBuffer;
+import io.netty.handler.codec.http2.Http2Error;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.jboss.logging.Logger;
@@ -19,7 +19,8 @@ import org.jboss.logging.Logger;
  * encoded response to grpc-java. Confined to the event loop of the connection, except for {@link
  * #gone}.
  */
-final class Call extends ServerCall.Listener<byte[]> implements Exchange {
+final class Call extends ServerCall.Listener<byte[]>
+    implements Exchange, StreamedResponseSender.Owner {
   /** Handles the requests of one method. */
   interface Method {
     void handle(byte[] request, Exchange exchange) throws InvalidProtocolBufferException;
@@ -53,7 +54,7 @@ final class Call extends ServerCall.Listener<byte[]> implements Exchange {
   private Runnable abandoned;
 
   /** Null for a short response. */
-  private StreamedResponse longAnswer;
+  private StreamedResponseSender sender;
 
   private Runnable whenLeft;
 
@@ -152,8 +153,8 @@ final class Call extends ServerCall.Listener<byte[]> implements Exchange {
   public void onComplete() {
     closed = true;
     stream.addUnread(-unread);
-    if (longAnswer != null) {
-      longAnswer.close();
+    if (sender != null) {
+      sender.close();
     }
     if (whenLeft != null) {
       whenLeft.run();
@@ -200,29 +201,26 @@ final class Call extends ServerCall.Listener<byte[]> implements Exchange {
     return call.isCancelled();
   }
 
-  /** Collects the whole response in memory, because grpc-java sends only whole messages. */
+  /** Sends the message past grpc-java, which would need it as a whole. */
   @Override
   public void done(StreamedResponse answer) {
     if (answered || call.isCancelled()) {
       answer.close();
       return;
     }
-    longAnswer = answer;
-    patience = stream.watch(answer.patience(), () -> answered);
-    var frame = answers.encode(new Outcome.Done(answer.frame()));
-    gather(ByteBuffer.allocate(Math.toIntExact(frame.length + answer.bytes())).put(frame));
+    answered = true;
+    sender = stream.sender(answer, answers, this);
+    sender.begin();
   }
 
-  private void gather(ByteBuffer message) {
-    longAnswer.next(
-        piece -> {
-          if (piece == null) {
-            send(message.array());
-          } else {
-            gather(message.put(piece));
-          }
-        },
-        () -> refuse(ApiError.STOPPED));
+  @Override
+  public void finished() {
+    stream.finished(sender.length());
+  }
+
+  @Override
+  public void breakOff(Http2Error error, Status.Code code) {
+    stream.breakOff(error);
   }
 
   @Override
@@ -230,15 +228,9 @@ final class Call extends ServerCall.Listener<byte[]> implements Exchange {
     if (answered || call.isCancelled()) {
       return;
     }
-    send(answers.encode(outcome));
-  }
-
-  private void send(byte[] bytes) {
-    if (answered || call.isCancelled()) {
-      return;
-    }
+    var bytes = answers.encode(outcome);
     answered = true;
-    if (whenLeft == null && longAnswer == null) {
+    if (whenLeft == null) {
       expect(bytes.length);
     }
     call.sendHeaders(new Metadata());

@@ -178,6 +178,13 @@ public final class CallMeters extends ServerStreamTracer.Factory {
       sent(1, size);
     }
 
+    /** Counts a response that grpc-java does not know of, and the end of its call. */
+    void answered(int bytes) {
+      sent(1, bytes);
+      streamClosed(Status.OK);
+      method = null;
+    }
+
     void sent(int messages, long bytes) {
       if (method != null) {
         method.sent.add(messages);

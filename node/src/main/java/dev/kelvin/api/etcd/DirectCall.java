@@ -17,7 +17,7 @@ import java.util.concurrent.Executor;
  * One call that {@link DirectCalls} handles. Confined to the event loop of its connection, except
  * for {@link #gone}.
  */
-final class DirectCall implements Exchange {
+final class DirectCall implements Exchange, StreamedResponseSender.Owner {
   private final long begin = System.nanoTime();
   private final DirectCalls.Method method;
   private final boolean requiresLeader;
@@ -112,7 +112,7 @@ final class DirectCall implements Exchange {
     closed = true;
     out.addUnread(-unread);
     if (sender != null) {
-      sender.closed();
+      sender.close();
     }
     if (whenLeft != null) {
       patience.end();
@@ -179,33 +179,28 @@ final class DirectCall implements Exchange {
   }
 
   @Override
-  public boolean takesPieces() {
-    return true;
-  }
-
-  @Override
   public void done(StreamedResponse answer) {
     if (over) {
       answer.close();
       return;
     }
+    sender = new StreamedResponseSender(out, stream, answer, answers, this);
+    sender.begin();
+  }
+
+  @Override
+  public void finished() {
     over = true;
-    var frame = answers.encode(new Outcome.Done(answer.frame()));
-    int length = Math.toIntExact(frame.length + answer.bytes());
-    sender =
-        new StreamedResponseSender(
-            out,
-            stream,
-            executor,
-            answer,
-            code -> {
-              if (code == Status.Code.OK) {
-                meters.answered(method.meter(), length, begin);
-              } else {
-                meters.ended(method.meter(), code, begin);
-              }
-            });
-    sender.begin(frame, length);
+    meters.answered(method.meter(), sender.length(), begin);
+  }
+
+  @Override
+  public void breakOff(Http2Error error, Status.Code code) {
+    if (!over) {
+      over = true;
+      meters.ended(method.meter(), code, begin);
+    }
+    out.reset(stream, error);
   }
 
   @Override

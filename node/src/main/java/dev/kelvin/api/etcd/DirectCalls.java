@@ -1,6 +1,6 @@
 package dev.kelvin.api.etcd;
 
-import dev.kelvin.api.MemoryBudget;
+import dev.kelvin.memory.Reservation;
 import dev.kelvin.transport.GrpcFraming;
 import dev.kelvin.transport.GrpcInternals;
 import io.netty.buffer.ByteBuf;
@@ -47,12 +47,6 @@ final class DirectCalls extends Http2FrameListenerDecorator {
 
   private static final short NO_WEIGHT = 16;
 
-  /**
-   * The most bytes of requests that wait for the end of their streams, for all connections
-   * together. Further ones go to grpc-java.
-   */
-  private static final long MAX_KEPT = 16 << 20;
-
   /** Time after which a call goes to grpc-java if its request is still incomplete. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -64,7 +58,9 @@ final class DirectCalls extends Http2FrameListenerDecorator {
   private final Http2Connection.PropertyKey calls;
   private final Http2LocalFlowController local;
   private final DirectResponses out;
-  private final MemoryBudget kept;
+
+  /** For requests that wait for the end of their streams. Without it, they go to grpc-java. */
+  private final Reservation kept;
 
   /** Whether {@link #look} is due. */
   private boolean looking;
@@ -76,7 +72,7 @@ final class DirectCalls extends Http2FrameListenerDecorator {
       Map<CharSequence, Method> methods,
       ResponseEncoder answers,
       CallMeters meters,
-      MemoryBudget kept) {
+      Reservation kept) {
     super(next);
     this.handler = handler;
     this.methods = methods;
@@ -121,12 +117,12 @@ final class DirectCalls extends Http2FrameListenerDecorator {
     methods.forEach(
         (name, handler) ->
             byPath.put(AsciiString.of("/" + name), new Method(name, handler, meters.method(name))));
-    var kept = new MemoryBudget(MAX_KEPT);
     return GrpcInternals.plaintext(
         handler -> {
           var out = new DirectResponses(handler);
           var next = uploads.bound(handler, out);
-          var calls = new DirectCalls(handler, next, out, byPath, answers, meters, kept);
+          var calls =
+              new DirectCalls(handler, next, out, byPath, answers, meters, uploads.reserve());
           handler.decoder().frameListener(new CallChecks(handler, calls, out, mistakes));
         });
   }
@@ -183,7 +179,7 @@ final class DirectCalls extends Http2FrameListenerDecorator {
       return super.onDataRead(context, id, data, padding, end);
     }
     int length = data.readableBytes();
-    if (!call.keeps() && GrpcFraming.isOneMessage(data) && (end || kept.take(length))) {
+    if (!call.keeps() && GrpcFraming.isOneMessage(data) && (end || kept.tryGrow(length))) {
       var request = GrpcFraming.message(data);
       if (!end) {
         call.keep(request);
@@ -212,7 +208,7 @@ final class DirectCalls extends Http2FrameListenerDecorator {
   private byte[] release(DirectCall call) {
     var request = call.release();
     if (request != null) {
-      kept.giveBack(GrpcFraming.PREFIX_BYTES + request.length);
+      kept.shrink(GrpcFraming.PREFIX_BYTES + request.length);
     }
     return request;
   }

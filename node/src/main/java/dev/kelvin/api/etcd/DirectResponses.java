@@ -182,12 +182,10 @@ final class DirectResponses {
     return handler.encoder().writeData(to, stream.id(), data, 0, false, to.newPromise());
   }
 
-  ChannelFuture end(Http2Stream stream) {
+  void end(Http2Stream stream) {
     var to = context();
     flushSoon();
-    return handler
-        .encoder()
-        .writeHeaders(to, stream.id(), trailers(Status.OK), 0, true, to.newPromise());
+    handler.encoder().writeHeaders(to, stream.id(), trailers(Status.OK), 0, true, to.newPromise());
   }
 
   /** Called when the client allows more bytes on a stream. */

@@ -1,7 +1,7 @@
 package dev.kelvin.api.etcd;
 
 import dev.kelvin.api.Limits;
-import dev.kelvin.api.MemoryBudget;
+import dev.kelvin.memory.Pool;
 import dev.kelvin.proto.etcdserverpb.AuthGrpc;
 import dev.kelvin.proto.etcdserverpb.KVGrpc;
 import dev.kelvin.proto.etcdserverpb.LeaseGrpc;
@@ -10,10 +10,10 @@ import dev.kelvin.proto.v1.KeyValueGrpc;
 import dev.kelvin.transport.BoundedServerChannel;
 import dev.kelvin.transport.FileDescriptors;
 import dev.kelvin.transport.PortTls;
-import io.grpc.Channel;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.local.LocalAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -51,12 +51,6 @@ public final class EtcdServer implements AutoCloseable {
    */
   private static final int MAX_METADATA_BYTES = 256 * 1024;
 
-  /** {@link UploadMemory} can take the heap's size divided by this number. */
-  private static final int SHARE_FOR_UPLOADS = 4;
-
-  /** For all {@link RequestWindow}s. Less than the renewals that can wait in a node would take. */
-  private static final long WINDOW_BYTES = Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 32);
-
   private static final Duration UPLOAD_PATIENCE = Duration.ofSeconds(20);
 
   static final long DRAIN_MILLIS = 2_000;
@@ -85,7 +79,7 @@ public final class EtcdServer implements AutoCloseable {
     this.auth = auth;
     this.addresses = addresses;
     this.tls = tls;
-    inner = new InnerServer(context.workers);
+    inner = new InnerServer();
   }
 
   /** Sets the threads and limits of a server. */
@@ -120,7 +114,7 @@ public final class EtcdServer implements AutoCloseable {
     var answers = context.answers;
     var eventLoops = context.eventLoops;
     var open = context.openStreams;
-    var unread = new MemoryBudget(WINDOW_BYTES);
+    var unread = requests.memory().pool(Pool.EVENTS).reserve();
     var kv = new KvService(requests, answers, eventLoops, open);
     var watch =
         new WatchService(
@@ -150,7 +144,7 @@ public final class EtcdServer implements AutoCloseable {
         .methods()
         .forEach((name, method) -> frequent.put(LeaseGrpc.SERVICE_NAME + "/" + name, method));
     frequent.put(AuthGrpc.SERVICE_NAME + "/Authenticate", auth.methods().get("Authenticate"));
-    var uploads = uploads(definitions);
+    var uploads = new UploadMemory(requests.memory(), UPLOAD_PATIENCE, definitions);
     for (var each : List.of(builder, limited(inner.builder()))) {
       definitions.forEach(each::addService);
       each.addStreamTracerFactory(calls);
@@ -165,21 +159,16 @@ public final class EtcdServer implements AutoCloseable {
     return server;
   }
 
-  private UploadMemory uploads(List<ServerServiceDefinition> services) {
-    long memory = Runtime.getRuntime().maxMemory() / SHARE_FOR_UPLOADS;
-    return new UploadMemory(Math.max(memory, 2L * maxMessageBytes()), UPLOAD_PATIENCE, services);
-  }
-
   private int maxMessageBytes() {
     return limits.maxRequestBytes() + MESSAGE_OVERHEAD;
   }
 
   /**
-   * Connects another server of this node with the services, as {@link InnerServer} describes it.
-   * Must be called at most once, after {@link #build}.
+   * Offers the services to other servers of this node, as {@link InnerServer} describes it. Must be
+   * called at most once, after {@link #build}.
    */
-  public Channel connect() {
-    return inner.connect();
+  public LocalAddress startInner() {
+    return inner.start();
   }
 
   /** The metrics of all services except reflection. */

@@ -1,5 +1,6 @@
 package dev.kelvin.api.etcd;
 
+import dev.kelvin.api.StreamedResponse;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.transport.GrpcFraming;
 import io.netty.buffer.ByteBuf;
@@ -96,6 +97,17 @@ final class GrpcStream {
       out.refuse(stream, Statuses.of(error));
     }
     out.reset(stream, Http2Error.NO_ERROR);
+  }
+
+  StreamedResponseSender sender(
+      StreamedResponse response, ResponseEncoder encoder, StreamedResponseSender.Owner owner) {
+    return new StreamedResponseSender(out, stream, response, encoder, owner);
+  }
+
+  /** Ends a call whose response of this length a {@link #sender} has sent. */
+  void finished(int bytes) {
+    tracer.answered(bytes);
+    forget();
   }
 
   /** Ends the call without waiting for unsent messages. */

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * only while the other one accepts data. This limits the memory of a connection.
  */
 final class HttpRelay {
-  /** More than the streams of the JSON gateway, which leave some for health checks and writes. */
+  /** Fewer than the HTTP port takes, so that probes reach it. Those of streams come on top. */
   private static final int MAX_CONNECTIONS = 1024;
 
   /** Time in which a client must take the end of an answer when the other side has closed. */
@@ -56,7 +56,8 @@ final class HttpRelay {
     var client = context.channel();
     client.config().setAutoRead(false);
     client.closeFuture().addListener(closed -> open.decrementAndGet());
-    if (open.incrementAndGet() > MAX_CONNECTIONS || !FileDescriptors.take(client)) {
+    if (open.incrementAndGet() > MAX_CONNECTIONS + FileDescriptors.httpStreams()
+        || !FileDescriptors.take(client)) {
       refuse(context, "too many connections of HTTP/1.1 on this port");
       return;
     }

@@ -6,11 +6,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kelvin.api.Access;
 import dev.kelvin.api.InnerExchange;
 import dev.kelvin.api.LeaseRequests;
-import dev.kelvin.api.MemoryBudget;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.lease.LeaseQuery;
 import dev.kelvin.lease.LeaseTimes;
 import dev.kelvin.login.Caller;
+import dev.kelvin.memory.Reservation;
 import dev.kelvin.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kelvin.runtime.Node;
@@ -61,7 +61,7 @@ final class KeepAliveCall extends ServerCall.Listener<byte[]>
 
   KeepAliveCall(
       ServerCall<byte[], byte[]> call,
-      MemoryBudget unreadMemory,
+      Reservation unreadMemory,
       Executor executor,
       Node node,
       LeaseRequests leases,

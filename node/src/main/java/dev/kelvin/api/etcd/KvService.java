@@ -34,7 +34,7 @@ final class KvService {
   KvService(
       RequestHandler requests, ResponseEncoder answers, EventLoops eventLoops, OpenStreams open) {
     this.requests = requests;
-    transactions = new LargeTransactions(requests.limits());
+    transactions = new LargeTransactions(requests.limits(), requests.memory());
     this.answers = answers;
     this.eventLoops = eventLoops;
     this.open = open;

@@ -4,8 +4,8 @@ import static dev.kelvin.api.etcd.RequestParser.parse;
 import static dev.kelvin.api.etcd.RequestParser.parseWrite;
 
 import dev.kelvin.api.LeaseRequests;
-import dev.kelvin.api.MemoryBudget;
 import dev.kelvin.api.RequestHandler;
+import dev.kelvin.memory.Reservation;
 import dev.kelvin.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseLeasesRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseRevokeRequest;
@@ -24,7 +24,7 @@ final class LeaseService {
   private final ResponseEncoder answers;
   private final EventLoops eventLoops;
   private final OpenStreams open;
-  private final MemoryBudget unreadMemory;
+  private final Reservation unreadMemory;
 
   LeaseService(
       Node node,
@@ -32,7 +32,7 @@ final class LeaseService {
       LeaseRequests leases,
       ResponseEncoder answers,
       EventLoops eventLoops,
-      MemoryBudget unreadMemory,
+      Reservation unreadMemory,
       OpenStreams open) {
     this.node = node;
     this.requests = requests;

@@ -183,13 +183,18 @@ final class ResponseEncoder {
         uint64(out, MEMBER_ID, member);
         uint64(out, REVISION, revision);
         uint64(out, RAFT_TERM, term);
-        for (int i = 0; i < messages.size(); i++) {
-          out.writeMessage(messagesField, messages.get(i));
+        // The JSON gateway shows the fields in the order in which they arrive.
+        for (int field = HEADER + 1; field <= Math.max(messagesField, intField); field++) {
+          if (field == messagesField) {
+            for (int i = 0; i < messages.size(); i++) {
+              out.writeMessage(field, messages.get(i));
+            }
+          } else if (field == boolField) {
+            out.writeBool(field, true);
+          } else if (field == intField) {
+            uint64(out, field, intValue);
+          }
         }
-        if (boolField != 0) {
-          out.writeBool(boolField, true);
-        }
-        uint64(out, intField, intValue);
         out.checkNoSpaceLeft();
       } catch (IOException e) {
         throw new UncheckedIOException("an array of the computed size overflowed", e);

@@ -1,26 +1,39 @@
 package dev.kelvin.api.etcd;
 
 import dev.kelvin.api.StreamedResponse;
+import dev.kelvin.proto.etcdserverpb.RangeResponse;
+import dev.kelvin.store.Outcome;
 import dev.kelvin.transport.GrpcFraming;
 import io.grpc.Status;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Stream;
-import io.netty.util.concurrent.EventExecutor;
 import java.nio.ByteBuffer;
-import java.util.function.Consumer;
 
 /**
  * Sends a long response as fast as the client reads it. The next piece is read while the one before
  * it is sent, and only these two are in memory. Confined to the event loop of the connection.
  */
 final class StreamedResponseSender {
+  /** The call whose response is sent. */
+  interface Owner {
+    /** Called when all of the response was sent. */
+    void finished();
+
+    /** Ends the call before the last piece. */
+    void breakOff(Http2Error error, Status.Code code);
+  }
+
   private final DirectResponses out;
   private final Http2Stream stream;
-  private final EventExecutor loop;
   private final StreamedResponse answer;
-  private final Consumer<Status.Code> whenOver;
-  private StalledClientTimeout patience;
+  private final Owner owner;
+
+  /** The fields before and after the keys. */
+  private final byte[] head;
+
+  private final byte[] tail;
+  private final StalledClientTimeout patience;
   private int unsent;
   private boolean reading;
 
@@ -29,41 +42,43 @@ final class StreamedResponseSender {
 
   private boolean over;
 
-  /**
-   * @param whenOver called once, with the status of the call
-   */
   StreamedResponseSender(
       DirectResponses out,
       Http2Stream stream,
-      EventExecutor loop,
       StreamedResponse answer,
-      Consumer<Status.Code> whenOver) {
+      ResponseEncoder encoder,
+      Owner owner) {
     this.out = out;
     this.stream = stream;
-    this.loop = loop;
     this.answer = answer;
-    this.whenOver = whenOver;
-  }
-
-  /**
-   * @param frame fields of the response that are in no piece
-   * @param length length of the whole response
-   */
-  void begin(byte[] frame, int length) {
+    this.owner = owner;
+    head =
+        encoder.encode(
+            new Outcome.Done(
+                RangeResponse.newBuilder().setHeader(answer.frame().getHeader()).build()));
+    tail = answer.frame().toBuilder().clearHeader().build().toByteArray();
     patience =
         new StalledClientTimeout(
             out,
             stream,
-            loop,
+            out.channel().eventLoop(),
             answer.patience(),
             () -> unsent > 0,
             () -> breakOff(Http2Error.ENHANCE_YOUR_CALM, Status.Code.RESOURCE_EXHAUSTED));
+  }
+
+  /** The length of the whole message. */
+  int length() {
+    return Math.toIntExact(head.length + answer.bytes() + tail.length);
+  }
+
+  void begin() {
     out.begin(stream);
     send(
-        ByteBuffer.allocate(GrpcFraming.PREFIX_BYTES + frame.length)
+        ByteBuffer.allocate(GrpcFraming.PREFIX_BYTES + head.length)
             .put((byte) 0)
-            .putInt(length)
-            .put(frame)
+            .putInt(length())
+            .put(head)
             .array());
     read();
   }
@@ -80,7 +95,7 @@ final class StreamedResponseSender {
     }
     if (piece == null) {
       whole = true;
-      out.end(stream).addListener(_ -> closed());
+      send(tail);
       return;
     }
     send(piece);
@@ -99,7 +114,10 @@ final class StreamedResponseSender {
         .addListener(
             sent -> {
               unsent -= bytes.length;
-              if (sent.isSuccess()) {
+              if (sent.isSuccess() && whole && unsent == 0 && !over) {
+                out.end(stream);
+                owner.finished();
+              } else if (sent.isSuccess()) {
                 readOn();
               }
             });
@@ -107,22 +125,15 @@ final class StreamedResponseSender {
 
   private void breakOff(Http2Error error, Status.Code code) {
     if (!over) {
-      end(code);
-      out.reset(stream, error);
+      close();
+      owner.breakOff(error, code);
     }
   }
 
   /** Called when the stream was closed, by the client or by this node. */
-  void closed() {
-    end(whole ? Status.Code.OK : Status.Code.CANCELLED);
-  }
-
-  private void end(Status.Code code) {
-    if (!over) {
-      over = true;
-      patience.end();
-      answer.close();
-      whenOver.accept(code);
-    }
+  void close() {
+    over = true;
+    patience.end();
+    answer.close();
   }
 }

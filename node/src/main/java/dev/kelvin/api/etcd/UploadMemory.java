@@ -1,7 +1,11 @@
 package dev.kelvin.api.etcd;
 
-import dev.kelvin.api.MemoryBudget;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.memory.MemoryPlan;
+import dev.kelvin.memory.MemoryPool;
+import dev.kelvin.memory.Pool;
+import dev.kelvin.memory.Reservation;
+import dev.kelvin.proto.etcdserverpb.LeaseGrpc;
 import dev.kelvin.transport.GrpcFraming;
 import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
@@ -16,6 +20,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
 import io.netty.util.concurrent.EventExecutor;
@@ -24,6 +29,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -38,20 +44,33 @@ final class UploadMemory extends ServerStreamTracer.Factory {
 
   private static final ServerStreamTracer COMPLETE = new ServerStreamTracer() {};
 
-  private final MemoryBudget room;
+  /** The objects of a call, here and in grpc-java. */
+  private static final int CALL_BYTES = 3 << 10;
+
+  /** The objects of a connection. */
+  private static final int CONNECTION_BYTES = 12 << 10;
+
+  private static final String RENEWALS =
+      "/" + LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName();
+
+  /** Methods with one request whose calls can go on forever. */
+  private static final Pattern ENDLESS = Pattern.compile(".*/(Lock|Campaign|Observe)");
+
+  private final MemoryPool requests;
+  private final MemoryPool clients;
   private final Duration patience;
 
   /** The methods that take a single request. */
   private final Set<AsciiString> paths;
 
   /**
-   * @param most bytes
    * @param patience how long a client may pause in the middle of a request
    * @param services services whose methods may take a single request. The methods of all others are
    *     treated as streams.
    */
-  UploadMemory(long most, Duration patience, Collection<ServerServiceDefinition> services) {
-    room = new MemoryBudget(most);
+  UploadMemory(MemoryPlan memory, Duration patience, Collection<ServerServiceDefinition> services) {
+    requests = memory.pool(Pool.REQUESTS);
+    clients = memory.pool(Pool.CLIENTS);
     this.patience = patience;
     paths =
         services.stream()
@@ -60,6 +79,19 @@ final class UploadMemory extends ServerStreamTracer.Factory {
             .filter(m -> m.getType().clientSendsOneMessage())
             .map(m -> AsciiString.of("/" + m.getFullMethodName()))
             .collect(Collectors.toSet());
+  }
+
+  /** Returns an empty reservation for requests. */
+  Reservation reserve() {
+    return requests.reserveSmall();
+  }
+
+  /** Calls that wait must not keep out those that end their wait. */
+  private Reservation reserveCall(String path, boolean single) {
+    if (single && !ENDLESS.matcher(path).matches()) {
+      return reserve();
+    }
+    return path.equals(RENEWALS) ? clients.reserveUrgent() : clients.reserve();
   }
 
   /** Returns the listener that passes a connection's frames to grpc-java. */
@@ -77,6 +109,8 @@ final class UploadMemory extends ServerStreamTracer.Factory {
     private final Http2FrameListener grpc;
     private final Http2Connection connection;
     private final Http2Connection.PropertyKey uploads;
+    private final Http2Connection.PropertyKey calls;
+    private final Reservation connectionMemory = clients.reserve();
     private final DirectResponses out;
 
     Frames(Http2ConnectionHandler handler, DirectResponses out) {
@@ -85,6 +119,7 @@ final class UploadMemory extends ServerStreamTracer.Factory {
       this.out = out;
       connection = handler.connection();
       uploads = connection.newKey();
+      calls = connection.newKey();
       connection.addListener(
           new Http2ConnectionAdapter() {
             @Override
@@ -92,6 +127,19 @@ final class UploadMemory extends ServerStreamTracer.Factory {
               end(stream);
             }
           });
+    }
+
+    /**
+     * Counts the connection. A client must be able to connect to a node that is full of watches.
+     */
+    @Override
+    public void onSettingsRead(ChannelHandlerContext context, Http2Settings settings)
+        throws Http2Exception {
+      if (connectionMemory.bytes() == 0) {
+        connectionMemory.add(CONNECTION_BYTES);
+        context.channel().closeFuture().addListener(_ -> connectionMemory.close());
+      }
+      super.onSettingsRead(context, settings);
     }
 
     @Override
@@ -108,9 +156,17 @@ final class UploadMemory extends ServerStreamTracer.Factory {
       var stream = connection.stream(id);
       var call = new GrpcStream(context, grpc, out, stream);
       var path = headers.path();
+      // grpc-java refuses a call without a path.
+      boolean single = path != null && paths.contains(AsciiString.of(path));
+      if (stream.getProperty(calls) == null) {
+        var memory = reserveCall(String.valueOf(path), single);
+        if (!memory.admit(CALL_BYTES)) {
+          call.refuse(ApiError.TOO_MANY_REQUESTS);
+          return;
+        }
+        stream.setProperty(calls, memory);
+      }
       if (!end) {
-        // grpc-java refuses a call without a path.
-        boolean single = path != null && paths.contains(AsciiString.of(path));
         var upload = new Upload(context.executor(), call, single);
         stream.setProperty(uploads, upload);
         call.upload(upload);
@@ -150,6 +206,10 @@ final class UploadMemory extends ServerStreamTracer.Factory {
     }
 
     private void end(Http2Stream stream) {
+      Reservation call = stream.removeProperty(calls);
+      if (call != null) {
+        call.close();
+      }
       Upload upload = stream.removeProperty(uploads);
       if (upload != null) {
         upload.end();
@@ -166,7 +226,7 @@ final class UploadMemory extends ServerStreamTracer.Factory {
     /** Length of the requests in bytes, without the overhead of their frames. */
     private long length;
 
-    private long taken;
+    private final Reservation memory = reserve();
     private long takenBefore;
     private long sentBefore;
 
@@ -181,10 +241,7 @@ final class UploadMemory extends ServerStreamTracer.Factory {
     /** Takes memory for a frame. Returns false if there is none. */
     boolean take(int bytes) {
       length += bytes;
-      int needed = bytes + FRAME_OVERHEAD;
-      boolean free = room.take(needed);
-      taken += free ? needed : 0;
-      return free;
+      return memory.admit(bytes + FRAME_OVERHEAD);
     }
 
     /**
@@ -192,10 +249,7 @@ final class UploadMemory extends ServerStreamTracer.Factory {
      * Returns false if there is none.
      */
     boolean decompressed(int bytes) {
-      long more = Math.max(0, bytes - taken);
-      boolean free = more == 0 || room.take(more);
-      taken += free ? more : 0;
-      return free;
+      return memory.admit(Math.max(0, bytes - memory.bytes()));
     }
 
     /** Whether grpc-java holds a request, or waits for one. */
@@ -208,9 +262,7 @@ final class UploadMemory extends ServerStreamTracer.Factory {
     public void inboundMessageRead(int number, long wireSize, long size) {
       if (!single) {
         long left = length - GrpcFraming.PREFIX_BYTES - wireSize;
-        long kept = taken * left / length;
-        room.giveBack(taken - kept);
-        taken = kept;
+        memory.resize(memory.bytes() * left / length);
         length = left;
       }
     }
@@ -219,29 +271,24 @@ final class UploadMemory extends ServerStreamTracer.Factory {
     @Override
     public void outboundMessage(int number) {
       if (single) {
-        giveBack();
+        memory.close();
       }
-    }
-
-    private void giveBack() {
-      room.giveBack(taken);
-      taken = 0;
     }
 
     private void look() {
       long sent = call.sent();
       // A stream whose client still reads responses may take the next request later.
-      if (incomplete() && taken == takenBefore && sent == sentBefore) {
+      if (incomplete() && memory.bytes() == takenBefore && sent == sentBefore) {
         call.refuse(ApiError.TIMEOUT);
       }
-      takenBefore = taken;
+      takenBefore = memory.bytes();
       sentBefore = sent;
     }
 
     void end() {
       looks.cancel(false);
       length = 0;
-      giveBack();
+      memory.close();
     }
   }
 }

@@ -7,11 +7,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kelvin.api.Access;
 import dev.kelvin.api.InnerExchange;
-import dev.kelvin.api.MemoryBudget;
 import dev.kelvin.api.RequestHandler;
 import dev.kelvin.auth.AuthState;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
+import dev.kelvin.memory.Reservation;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.etcdserverpb.WatchCreateRequest;
@@ -51,7 +51,7 @@ final class WatchCall extends ServerCall.Listener<byte[]>
    */
   WatchCall(
       ServerCall<byte[], byte[]> call,
-      MemoryBudget unreadMemory,
+      Reservation unreadMemory,
       Executor executor,
       RequestHandler requests,
       Caller caller,

@@ -17,7 +17,7 @@ final class WatchEncoder {
 
   private record Form(long revision, boolean more) {}
 
-  /** Protobuf allows the fields of a message in any order, so the ID comes last. */
+  /** The ID goes behind the header, so that the JSON gateway shows the fields in etcd's order. */
   private record Response(byte[] shared, long watch) implements StreamMessage {
     @Override
     public int overheadBytes() {
@@ -31,12 +31,14 @@ final class WatchEncoder {
 
     @Override
     public void writeTo(ByteBuf buffer) {
-      buffer.writeBytes(shared).writeByte(WATCH_ID_TAG);
+      // A tag, a length below 128, and the header.
+      int headerBytes = 2 + shared[1];
+      buffer.writeBytes(shared, 0, headerBytes).writeByte(WATCH_ID_TAG);
       long rest = watch;
       for (; rest >>> 7 != 0; rest >>>= 7) {
         buffer.writeByte((int) rest | 0x80);
       }
-      buffer.writeByte((int) rest);
+      buffer.writeByte((int) rest).writeBytes(shared, headerBytes, shared.length - headerBytes);
     }
   }
 

@@ -1,8 +1,8 @@
 package dev.kelvin.api.etcd;
 
-import dev.kelvin.api.MemoryBudget;
 import dev.kelvin.api.RequestHandler;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.memory.Reservation;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.task.PeriodicTask;
 import io.grpc.Metadata;
@@ -25,7 +25,7 @@ final class WatchService {
   private final int answerBytes;
   private final ScheduledExecutorService timer;
   private final OpenStreams open;
-  private final MemoryBudget unreadMemory;
+  private final Reservation unreadMemory;
 
   /**
    * @param answerBytes size of the largest response for a client that accepts fragments
@@ -37,7 +37,7 @@ final class WatchService {
       EventLoops eventLoops,
       StreamSettings settings,
       int answerBytes,
-      MemoryBudget unreadMemory,
+      Reservation unreadMemory,
       OpenStreams open,
       ScheduledExecutorService timer) {
     this.node = node;

@@ -1,11 +1,12 @@
 package dev.kelvin.api.rest;
 
 import dev.kelvin.api.InnerExchange;
-import dev.kelvin.api.MemoryBudget;
 import dev.kelvin.api.RequestHandler;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Authenticator;
 import dev.kelvin.login.Caller;
+import dev.kelvin.memory.Pool;
+import dev.kelvin.memory.Reservation;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.users.User;
 import io.vertx.core.http.HttpHeaders;
@@ -25,17 +26,14 @@ final class CallerLookup {
   private static final String BEARER = "Bearer ";
   private static final String BASIC = "Basic ";
 
-  /** For the bodies of requests whose passwords wait to be checked. */
-  private static final MemoryBudget BODIES = new MemoryBudget(32 << 20);
-
   private final HttpServerRequest http;
   private final RequestHandler requests;
   private final Executor executor;
   private final Consumer<Caller> next;
   private final Consumer<ApiError> refused;
 
-  /** Bytes that were taken from {@link #BODIES}. */
-  private long body;
+  /** For the body of the request while its password waits to be checked. */
+  private Reservation body;
 
   /**
    * @param executor runs what follows the check of a password
@@ -87,8 +85,8 @@ final class CallerLookup {
       refused.accept(ApiError.WRONG_PASSWORD);
       return;
     }
-    body = http.bytesRead();
-    if (BODIES.take(body)) {
+    body = requests.memory().pool(Pool.REQUESTS).reserveSmall();
+    if (body.admit(http.bytesRead())) {
       check(text.substring(0, colon), text.substring(colon + 1));
     } else {
       refused.accept(ApiError.TOO_MANY_REQUESTS);
@@ -107,7 +105,7 @@ final class CallerLookup {
             new Authenticator.Receiver<>() {
               @Override
               public void done(Caller.LoggedIn user) {
-                BODIES.giveBack(body);
+                body.close();
                 executor.execute(() -> next.accept(user));
               }
 
@@ -146,7 +144,7 @@ final class CallerLookup {
 
   /** Ends a login that holds its body. Any thread. */
   private void refuse(ApiError refusal) {
-    BODIES.giveBack(body);
+    body.close();
     executor.execute(() -> refused.accept(refusal));
   }
 }

@@ -1,5 +1,6 @@
 package dev.kelvin.api.rest;
 
+import dev.kelvin.error.ApiError;
 import io.grpc.Status;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.http.HttpServerResponse;
@@ -52,5 +53,9 @@ final class GatewayError {
       case UNAVAILABLE -> 503;
       case DEADLINE_EXCEEDED -> 504;
     };
+  }
+
+  static Status status(ApiError error) {
+    return Status.fromCodeValue(error.code()).withDescription(error.text());
   }
 }

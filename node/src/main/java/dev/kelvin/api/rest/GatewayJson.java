@@ -4,7 +4,6 @@ import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
@@ -12,51 +11,20 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
-import com.google.protobuf.WireFormat;
-import com.google.protobuf.util.JsonFormat;
-import dev.kelvin.proto.etcdserverpb.WatchResponse;
-import dev.kelvin.proto.mvccpb.Event;
-import io.grpc.MethodDescriptor;
-import io.vertx.core.buffer.Buffer;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.OutputStream;
-import java.io.OutputStreamWriter;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
 /**
- * Translates between protobuf's messages and JSON, as etcd's gateway does. Protobuf's own library
- * writes the JSON. It does not read it, because a number such as 1e500000000 would keep it busy for
- * minutes, and because it cannot read several messages in a row.
+ * Reads requests from JSON, as etcd's gateway does. Protobuf's own library is not used, because a
+ * number such as 1e500000000 would keep it busy for minutes, and because it cannot read several
+ * messages in a row.
  */
 final class GatewayJson {
-  /** Leaves a response as it arrived, so that it is parsed only if there is memory for it. */
-  static final MethodDescriptor.Marshaller<ByteString> BYTES =
-      new MethodDescriptor.Marshaller<>() {
-        @Override
-        public InputStream stream(ByteString message) {
-          return message.newInput();
-        }
-
-        @Override
-        public ByteString parse(InputStream message) {
-          try {
-            // A message that is not compressed is available as a whole.
-            return UnsafeByteOperations.unsafeWrap(message.readNBytes(message.available()));
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        }
-      };
-
-  private static final JsonFormat.Printer PRINTER =
-      JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
   /** Messages in a request for a stream, all of which are sent at once. */
   private static final int MAX_MESSAGES = 100;
@@ -196,118 +164,5 @@ final class GatewayJson {
     return text.matches("-?\\d{1,9}")
         ? type.findValueByNumberCreatingIfUnknown(Integer.parseInt(text))
         : type.findValueByName(text);
-  }
-
-  /**
-   * Parses a response.
-   *
-   * @param type any message of the response's type
-   * @throws IOException if there is no memory for its elements. Those of a range with short keys
-   *     take many times the memory of their bytes.
-   */
-  static Message parse(ByteString response, Message type, GatewayMemory memory) throws IOException {
-    long elements = elements(response.newCodedInput(), type.getDescriptorForType());
-    if (!memory.take(ELEMENT_BYTES * elements)) {
-      throw new IOException("no memory for " + elements + " elements");
-    }
-    var in = response.newCodedInput();
-    in.enableAliasing(true);
-    return type.getParserForType().parseFrom(in);
-  }
-
-  /** Counts the messages and the other elements of lists in a message. */
-  private static long elements(CodedInputStream in, Descriptor type) throws IOException {
-    long elements = 0;
-    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-      var field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
-      boolean message = field != null && field.getType() == FieldDescriptor.Type.MESSAGE;
-      elements += message || field != null && field.isRepeated() ? 1 : 0;
-      if (message) {
-        int outer = in.pushLimit(in.readRawVarint32());
-        elements += elements(in, field.getMessageType());
-        in.popLimit(outer);
-      } else {
-        in.skipField(tag);
-      }
-    }
-    return elements;
-  }
-
-  /**
-   * Writes a response.
-   *
-   * @param line whether the response is one of a stream, each of which has a line of its own
-   * @throws IOException if there is no memory for the text
-   */
-  static Buffer write(Message response, boolean line, GatewayMemory memory) throws IOException {
-    var text = new Text(memory);
-    var out = new OutputStreamWriter(text, StandardCharsets.UTF_8);
-    out.write(line ? "{\"result\":" : "");
-    PRINTER.appendTo(response, out);
-    out.write(line ? "}\n" : "");
-    out.flush();
-    return text.buffer;
-  }
-
-  /**
-   * Like {@link #parse} and {@link #write}, for a response of a watch. It parses one event at a
-   * time, because all events of a large revision would take more memory than the gateway has.
-   */
-  static Buffer writeWatch(ByteString response, GatewayMemory memory) throws IOException {
-    var head = WatchResponse.newBuilder();
-    var in = response.newCodedInput();
-    for (int from = 0; !in.isAtEnd(); from = in.getTotalBytesRead()) {
-      int tag = in.readTag();
-      in.skipField(tag);
-      if (!isEvent(tag)) {
-        head.mergeFrom(response.substring(from, in.getTotalBytesRead()));
-      }
-    }
-    var text = new Text(memory);
-    var out = new OutputStreamWriter(text, StandardCharsets.UTF_8);
-    // Every response has a header, and the events are the last field.
-    var fields = PRINTER.print(head);
-    out.append("{\"result\":").append(fields, 0, fields.length() - 1);
-    boolean any = false;
-    in = response.newCodedInput();
-    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-      if (isEvent(tag)) {
-        out.write(any ? "," : ",\"events\":[");
-        PRINTER.appendTo(Event.parseFrom(in.readByteBuffer()), out);
-        any = true;
-      } else {
-        in.skipField(tag);
-      }
-    }
-    out.write(any ? "]}}\n" : "}}\n");
-    out.flush();
-    return text.buffer;
-  }
-
-  private static boolean isEvent(int tag) {
-    return WireFormat.getTagFieldNumber(tag) == WatchResponse.EVENTS_FIELD_NUMBER;
-  }
-
-  /** Takes memory as it grows. */
-  private static final class Text extends OutputStream {
-    private final Buffer buffer = Buffer.buffer();
-    private final GatewayMemory memory;
-
-    Text(GatewayMemory memory) {
-      this.memory = memory;
-    }
-
-    @Override
-    public void write(int one) throws IOException {
-      write(new byte[] {(byte) one}, 0, 1);
-    }
-
-    @Override
-    public void write(byte[] bytes, int offset, int length) throws IOException {
-      if (!memory.take(length)) {
-        throw new IOException("no memory for more than " + buffer.length() + " bytes");
-      }
-      buffer.appendBytes(bytes, offset, length);
-    }
   }
 }

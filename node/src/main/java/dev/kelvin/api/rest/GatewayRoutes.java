@@ -1,13 +1,13 @@
 package dev.kelvin.api.rest;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.api.Limits;
-import dev.kelvin.api.ResponseMemory;
+import dev.kelvin.api.RequestHandler;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.memory.MemoryPlan;
 import dev.kelvin.proto.etcdserverpb.LeaseGrpc;
-import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.netty.channel.local.LocalAddress;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -30,19 +30,13 @@ public class GatewayRoutes {
   /** The path in etcd 3.3, which etcd still has. */
   private static final String OLD_PATH = "/v3beta/";
 
-  /** Together with those of {@link WatchRoutes}, fewer than the connections of the HTTP port. */
-  private static final int MAX_ENDLESS = 512;
-
   /** Bytes of a body in addition to twice the largest request, for base64 and names of fields. */
   private static final int BODY_OVERHEAD = 64 << 10;
 
-  /** The calls can take the heap's size divided by this number. */
-  private static final int SHARE_FOR_CALLS = 8;
-
   private final RequestBodies bodies;
-  private final Instance<Channel> channel;
+  private final Instance<LocalAddress> services;
   private final int maxBody;
-  private final ResponseMemory memory;
+  private final MemoryPlan memory;
 
   /** Calls in progress that can go on forever. */
   private final Set<GatewayCall> endless = ConcurrentHashMap.newKeySet();
@@ -50,15 +44,14 @@ public class GatewayRoutes {
   private volatile boolean stopping;
 
   /**
-   * @param channel connects with the services of this node. It is made for the first request.
+   * @param services has the services of this node. Their server starts for the first request.
    */
   @Inject
-  GatewayRoutes(RequestBodies bodies, Limits limits, Instance<Channel> channel) {
+  GatewayRoutes(RequestBodies bodies, RequestHandler requests, Instance<LocalAddress> services) {
     this.bodies = bodies;
-    this.channel = channel;
-    maxBody = 2 * limits.maxRequestBytes() + BODY_OVERHEAD;
-    long share = Runtime.getRuntime().maxMemory() / SHARE_FOR_CALLS;
-    memory = new ResponseMemory(Math.max(share, 2L * maxBody));
+    this.services = services;
+    maxBody = 2 * requests.limits().maxRequestBytes() + BODY_OVERHEAD;
+    memory = requests.memory();
   }
 
   /** Whether a path belongs to the gateway, which limits its requests itself. */
@@ -119,7 +112,7 @@ public class GatewayRoutes {
       // The client has gone. Vert.x would never call the end handler.
       return;
     }
-    var call = new GatewayCall(context.request(), method, new GatewayMemory(memory));
+    var call = new GatewayCall(context.request(), method, memory);
     context.addEndHandler(
         _ -> {
           endless.remove(call);
@@ -130,13 +123,13 @@ public class GatewayRoutes {
         });
     if (GatewayMethods.isEndless(method)) {
       // A renewal ends when it is answered. If it were refused, its client would lose the lease.
-      if (endless.size() >= MAX_ENDLESS && method != LeaseGrpc.getLeaseKeepAliveMethod()) {
+      if (method != LeaseGrpc.getLeaseKeepAliveMethod() && !HttpStreams.admit(context, memory)) {
         call.stop(ApiError.TOO_MANY_REQUESTS);
         return;
       }
       endless.add(call);
     }
-    call.begin(body, channel::get);
+    call.begin(body, services::get);
     if (stopping) {
       call.stop(ApiError.STOPPED);
     }

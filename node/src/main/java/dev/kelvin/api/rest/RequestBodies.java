@@ -1,9 +1,11 @@
 package dev.kelvin.api.rest;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.api.Limits;
-import dev.kelvin.api.MemoryBudget;
+import dev.kelvin.api.RequestHandler;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.memory.MemoryPool;
+import dev.kelvin.memory.Pool;
+import dev.kelvin.memory.Reservation;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -19,8 +21,6 @@ import java.util.function.Consumer;
  */
 @Singleton
 class RequestBodies {
-  /** Maximum size of all incomplete bodies together, in bytes. */
-  private static final long MAX_HELD = 32 << 20;
 
   /** Maximum time from a request's head to the end of its body. */
   private static final long MAX_MILLIS = 30_000;
@@ -29,11 +29,12 @@ class RequestBodies {
   private static final long LINGER_MILLIS = 1_000;
 
   private final int maxBytes;
-  private final MemoryBudget held = new MemoryBudget(MAX_HELD);
+  private final MemoryPool memory;
 
   @Inject
-  RequestBodies(Limits limits) {
-    maxBytes = limits.maxRequestBytes();
+  RequestBodies(RequestHandler requests) {
+    maxBytes = requests.limits().maxRequestBytes();
+    memory = requests.memory().pool(Pool.REQUESTS);
   }
 
   /** Reads a body that is a value. */
@@ -85,6 +86,7 @@ class RequestBodies {
     private final Consumer<Problem> refused;
     private final Vertx vertx = Vertx.currentContext().owner();
     private final long timer = vertx.setTimer(MAX_MILLIS, _ -> late());
+    private final Reservation held = memory.reserveSmall();
     private int size;
 
     /** Null once the body is complete or refused. Its request keeps this object until it ends. */
@@ -109,7 +111,7 @@ class RequestBodies {
       if (length > maxBytes - size) {
         closeSoon(request);
         refuse(Problem.of(ApiError.TOO_LARGE));
-      } else if (!held.take(length)) {
+      } else if (!held.admit(length)) {
         closeSoon(request);
         refuse(Problem.of(ApiError.TOO_MANY_REQUESTS));
       } else {
@@ -140,7 +142,7 @@ class RequestBodies {
       boolean first = bytes != null;
       if (first) {
         bytes = null;
-        held.giveBack(size);
+        held.close();
         vertx.cancelTimer(timer);
       }
       return first;

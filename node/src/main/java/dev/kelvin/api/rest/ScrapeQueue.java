@@ -1,12 +1,14 @@
 package dev.kelvin.api.rest;
 
-import dev.kelvin.api.ResponseMemory;
-import dev.kelvin.error.ApiError;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 
 /**
  * Lets requests for metrics wait in order while several others are being answered. Each takes a
@@ -14,13 +16,14 @@ import java.time.Duration;
  */
 @Singleton
 public class ScrapeQueue {
-  /** Approximate memory for one page, in bytes. */
-  private static final long PAGE_BYTES = 1 << 20;
 
   /** Time after which a client is disconnected that receives nothing of its page. */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-  private final ResponseMemory pages = new ResponseMemory(16 * PAGE_BYTES);
+  /** A count and no reservation, because a node must show its metrics when its memory is full. */
+  private final Semaphore turns = new Semaphore(16);
+
+  private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
   void route(@Observes Router router) {
     // This order is after the filters and before the routes that respond.
@@ -30,12 +33,26 @@ public class ScrapeQueue {
   private void await(RoutingContext context) {
     var loop = RequestEventLoop.current();
     Runnable scrape =
-        () -> {
-          UnreadResponse.watch(context.request(), PATIENCE, () -> pages.giveBack(PAGE_BYTES));
-          context.next();
-        };
-    if (!pages.take(PAGE_BYTES, 0, context.response()::closed, () -> loop.execute(scrape))) {
-      Problem.of(ApiError.TOO_MANY_REQUESTS).answer(context.response());
+        () ->
+            loop.execute(
+                () -> {
+                  UnreadResponse.watch(
+                      context.request(),
+                      PATIENCE,
+                      () -> {
+                        turns.release();
+                        next();
+                      });
+                  context.next();
+                });
+    waiting.add(scrape);
+    context.addEndHandler(_ -> waiting.remove(scrape));
+    next();
+  }
+
+  private void next() {
+    while (!waiting.isEmpty() && turns.tryAcquire()) {
+      Objects.requireNonNullElse(waiting.poll(), turns::release).run();
     }
   }
 }

@@ -32,9 +32,6 @@ public class WatchRoutes {
   /** The paths as openapi.json names them. */
   static final List<String> PATHS = List.of(PATH, PATH + "/{key}");
 
-  /** Fewer than the connections of the HTTP port, so that watches leave some for other requests. */
-  private static final int MAX_STREAMS = 1024;
-
   /**
    * Time after which a client that reads nothing is disconnected, if other streams need the memory.
    */
@@ -207,8 +204,8 @@ public class WatchRoutes {
     if (stopping) {
       throw Problem.of(ApiError.STOPPED).exception();
     }
-    if (streams.size() >= MAX_STREAMS) {
-      throw new Problem(503, "this node has " + MAX_STREAMS + " event streams already").exception();
+    if (!HttpStreams.admit(context, requests.memory())) {
+      throw new Problem(503, "this node has no room for another event stream").exception();
     }
     var access = requests.access();
     var client = access.ofStream(wanted.caller);

@@ -39,7 +39,7 @@ class CacheDecoderTest {
     line.replica.holdBack = false;
     line.replica.release();
     line.close();
-    assertEquals(0, line.budget.taken());
+    assertEquals(0, line.budget.bytes());
   }
 
   private void answers(byte[] expected) {
@@ -194,7 +194,7 @@ class CacheDecoderTest {
       small.send(set("b", "x".repeat(900), 0));
       small.replica.release();
       assertArrayEquals(status(1), small.answers());
-      assertEquals(0, small.budget.taken());
+      assertEquals(0, small.budget.bytes());
     }
   }
 
@@ -214,7 +214,7 @@ class CacheDecoderTest {
         assertArrayEquals(status(1, 2), lost.answers());
         assertFalse(lost.open());
         assertEquals(1, lost.replica.proposals.get());
-        assertEquals(0, lost.budget.taken());
+        assertEquals(0, lost.budget.bytes());
       }
     }
   }
@@ -290,7 +290,7 @@ class CacheDecoderTest {
     line.replica.holdBack = true;
     line.send(join(set("a", "1", 0), set("a", "2", 0), get("b")));
     line.send(join(new byte[] {1}, field("half")));
-    assertTrue(line.budget.taken() > 0);
+    assertTrue(line.budget.bytes() > 0);
   }
 
   @Test

@@ -23,7 +23,7 @@ class JsonDecoderTest {
   @AfterEach
   void nothingIsLeft() {
     line.close();
-    assertEquals(0, line.budget.taken());
+    assertEquals(0, line.budget.bytes());
   }
 
   /** Single quotes for double ones. */
@@ -238,7 +238,7 @@ class JsonDecoderTest {
           small.text());
       small.send("\"}\n{\"op\":\"get\",\"key\":\"k\"}\n");
       assertEquals("{\"revision\":1,\"found\":false}\n", small.text());
-      assertEquals(0, small.budget.taken());
+      assertEquals(0, small.budget.bytes());
     }
   }
 }

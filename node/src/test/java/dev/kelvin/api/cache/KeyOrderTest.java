@@ -31,7 +31,7 @@ class KeyOrderTest {
     try (var line = Line.cache(MEMORY).store("k", "old")) {
       overtake(line, get("k"), get("k"));
       assertArrayEquals(join(found("new"), found("new")), line.answers());
-      assertEquals(0, line.budget.taken());
+      assertEquals(0, line.budget.bytes());
     }
   }
 
@@ -85,7 +85,7 @@ class KeyOrderTest {
       line.replica.failure = Failure.NO_LEADER;
       line.replica.release();
       assertArrayEquals(status(2), line.answers());
-      assertEquals(0, line.budget.taken());
+      assertEquals(0, line.budget.bytes());
     }
   }
 

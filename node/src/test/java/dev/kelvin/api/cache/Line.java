@@ -7,9 +7,10 @@ import dev.kelvin.api.FakeNode;
 import dev.kelvin.api.FakeReplica;
 import dev.kelvin.api.Handlers;
 import dev.kelvin.api.Limits;
-import dev.kelvin.api.MemoryBudget;
 import dev.kelvin.api.ReadPool;
 import dev.kelvin.api.RequestHandler;
+import dev.kelvin.memory.Plans;
+import dev.kelvin.memory.Reservation;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.store.CommandKind;
 import io.netty.buffer.ByteBuf;
@@ -27,12 +28,12 @@ final class Line implements AutoCloseable {
   final FakeNode node = new FakeNode();
   final FakeReplica replica = node.replica;
   final TcpServerMeter meter = new TcpServerMeter("test");
-  final MemoryBudget budget;
+  final Reservation budget;
   final EmbeddedChannel channel;
   private final ReadPool pool = new ReadPool(1, 16);
 
   private Line(long memory, Function<Line, Function<Connection, RequestDecoder>> protocol) {
-    budget = new MemoryBudget(memory);
+    budget = Plans.pool(memory).reserve();
     channel =
         new EmbeddedChannel(
             new Connection(protocol.apply(this), meter, budget, TimeUnit.SECONDS.toNanos(30)));

@@ -67,7 +67,7 @@ class ReadWindowTest {
       line.send(join(join(nCopies(READS, get("large"))), set("large", "new", 0), get("large")));
       assertArrayEquals(
           join(join(nCopies(READS, found(LARGE))), status(1), found("new")), line.answers());
-      assertEquals(0, line.budget.taken());
+      assertEquals(0, line.budget.bytes());
     }
   }
 
@@ -112,9 +112,9 @@ class ReadWindowTest {
       line.send(join(nCopies(READS, get("large")))).answers();
       client.read();
       assertArrayEquals(found(LARGE), line.answers());
-      assertTrue(line.budget.taken() < MEMORY / 2, line.budget.taken() + " bytes");
+      assertTrue(line.budget.bytes() < MEMORY / 2, line.budget.bytes() + " bytes");
     }
-    assertEquals(0, line.budget.taken());
+    assertEquals(0, line.budget.bytes());
   }
 
   @Test

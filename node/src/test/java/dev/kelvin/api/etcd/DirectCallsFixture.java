@@ -3,6 +3,7 @@ package dev.kelvin.api.etcd;
 import com.google.protobuf.ByteString;
 import dev.kelvin.api.Exchange;
 import dev.kelvin.api.FakeNode;
+import dev.kelvin.memory.Plans;
 import dev.kelvin.proto.etcdserverpb.KVGrpc;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.WatchGrpc;
@@ -74,7 +75,8 @@ abstract class DirectCallsFixture {
             answers,
             new EventLoops(loops));
     meters.add(streams);
-    var uploads = new UploadMemory(MAX_UPLOADS, uploadPatience, List.of(service, streams));
+    var uploads =
+        new UploadMemory(Plans.fixed(MAX_UPLOADS), uploadPatience, List.of(service, streams));
     var negotiator =
         DirectCalls.negotiator(
             Map.of(PUT, (request, exchange) -> direct.handle(request, exchange)),

@@ -3,6 +3,7 @@ package dev.kelvin.api.etcd;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -52,7 +53,7 @@ class DirectCallsTest extends DirectCallsFixture {
     hold();
     try (var client = new FrameClient(server.getPort())) {
       client.call("/" + PUT, put(1).toByteArray(), "content-type", "application/grpc+proto");
-      assertTrue(held.poll(PATIENCE_SECONDS, TimeUnit.SECONDS).takesPieces());
+      assertInstanceOf(DirectCall.class, held.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
     }
   }
 

@@ -4,13 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kelvin.api.MemoryBudget;
+import dev.kelvin.memory.Plans;
+import dev.kelvin.memory.Reservation;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class RequestWindowTest {
-  private final MemoryBudget memory =
-      new MemoryBudget(3000 * StreamMessage.Unencoded.OVERHEAD_BYTES);
+  private final Reservation memory =
+      Plans.pool(3000 * StreamMessage.Unencoded.OVERHEAD_BYTES).reserve();
 
   /** A stream whose client sends all the time. */
   private final class Stream {
@@ -52,6 +53,6 @@ class RequestWindowTest {
     assertFalse(going.window.holdsScarceMemory());
     going.window.close();
     going.window.next(100);
-    assertEquals(0, memory.taken());
+    assertEquals(0, memory.bytes());
   }
 }

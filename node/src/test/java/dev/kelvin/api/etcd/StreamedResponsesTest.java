@@ -15,6 +15,7 @@ import dev.kelvin.api.Handlers;
 import dev.kelvin.api.Limits;
 import dev.kelvin.api.ReadPool;
 import dev.kelvin.api.ResponseLimits;
+import dev.kelvin.memory.Plans;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.KVGrpc;
 import dev.kelvin.proto.etcdserverpb.LeaseGrpc;
@@ -34,7 +35,6 @@ import dev.kelvin.sim.SimStoreDirectory;
 import dev.kelvin.store.Effort;
 import dev.kelvin.store.Feed;
 import dev.kelvin.store.Outcome;
-import dev.kelvin.store.Reader;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.StoreConfig;
 import dev.kelvin.transport.PortTls;
@@ -47,7 +47,6 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -56,7 +55,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -80,6 +78,7 @@ class StreamedResponsesTest {
   private final FakeNode node = new FakeNode();
   private ReadPool pool;
   private final List<ManagedChannel> channels = new ArrayList<>();
+  private CallOptions options = CallOptions.DEFAULT;
   private Store store;
   private ClientPort clientPort;
   private Server server;
@@ -100,7 +99,8 @@ class StreamedResponsesTest {
     node.reader = store;
     pool = new ReadPool(2, 100);
     var limits = new Limits(MAX_REQUEST_BYTES, 128);
-    var requests = Handlers.of(node, limits, pool, new ResponseLimits(ANSWER_BYTES, patience));
+    var requests =
+        Handlers.of(node, limits, pool, new ResponseLimits(Plans.fixed(ANSWER_BYTES), patience));
     clientPort = new ClientPort(node, limits, requests, HttpRelayTest.NO_HTTP, PortTls.NONE);
     server = clientPort.server;
     stub = KVGrpc.newBlockingStub(channel());
@@ -160,31 +160,18 @@ class StreamedResponsesTest {
   }
 
   @Test
-  void aLargeCompressedResponseIsRefused() {
-    var compressed = stub().withCompression("gzip");
-    assertEquals(110, compressed.range(all().toBuilder().setLimit(110).build()).getKvsCount());
-    assertRefused(() -> compressed.range(all()));
+  void aCompressedRequestGetsTheSameList() {
+    assertEquals(stub().range(all()), stub().withCompression("gzip").range(all()));
   }
 
   @Test
-  void aLargeCompressedResponseArrivesAlthoughItsRangeGrows() {
-    var begun = new AtomicInteger();
-    node.reader =
-        (Reader)
-            Proxy.newProxyInstance(
-                Reader.class.getClassLoader(),
-                new Class<?>[] {Reader.class},
-                (_, method, arguments) -> {
-                  if (method.getName().equals("list")) {
-                    var feed = new Feed(store);
-                    feed.add(Feed.put("k0000-" + begun.incrementAndGet(), "grown"));
-                    feed.apply();
-                  }
-                  return method.invoke(store, arguments);
-                });
-    var some = all().toBuilder().setRangeEnd(key(110)).build();
-    assertEquals(112, stub().withCompression("gzip").range(some).getKvsCount());
-    assertEquals(2, begun.get());
+  void aClientThatDoesNotReadTheListOfACompressedRequestLosesItsTurn() throws Exception {
+    close();
+    open(Duration.ofSeconds(1));
+    options = CallOptions.DEFAULT.withCompression("gzip");
+    begin(KVGrpc.getRangeMethod(), all());
+    begin(KVGrpc.getRangeMethod(), all());
+    assertEquals(KEYS, stub().range(all()).getKvsCount());
   }
 
   @Test
@@ -389,12 +376,11 @@ class StreamedResponsesTest {
 
   @Test
   void aStreamWaitsForTheMemoryOfUnreadOnes() throws Exception {
-    begin(KVGrpc.getRangeStreamMethod(), all());
-    var idle = begin(KVGrpc.getRangeStreamMethod(), all());
+    var idle = fillWithStreams();
     var waiting = new FutureTask<>(this::streamedKeys);
     Thread.startVirtualThread(waiting);
     assertThrows(TimeoutException.class, () -> waiting.get(1, TimeUnit.SECONDS));
-    assertEquals(KEYS, stub().range(all()).getKvsCount());
+    assertEquals(100, stub().range(all().toBuilder().setLimit(100).build()).getKvsCount());
     idle.cancel("as the test wants it", null);
     assertEquals(KEYS, waiting.get());
   }
@@ -419,8 +405,7 @@ class StreamedResponsesTest {
     Thread.sleep(1500);
     assertEquals(KEYS, keys + keys(paused));
 
-    begin(KVGrpc.getRangeStreamMethod(), all());
-    begin(KVGrpc.getRangeStreamMethod(), all());
+    fillWithStreams();
     assertEquals(KEYS, streamedKeys());
   }
 
@@ -431,6 +416,14 @@ class StreamedResponsesTest {
       var refusal = assertThrows(StatusRuntimeException.class, stub().rangeStream(future)::next);
       assertEquals(Status.Code.OUT_OF_RANGE, refusal.getStatus().getCode());
     }
+  }
+
+  /** Begins streams that take all memory, and returns one of them. */
+  private ClientCall<?, ?> fillWithStreams() throws Exception {
+    var feed = new Feed(store);
+    feed.run(Feed.put("half", "v".repeat((int) ANSWER_BYTES / 2 - 1000)));
+    begin(KVGrpc.getRangeStreamMethod(), Feed.range("h", "i"));
+    return begin(KVGrpc.getRangeStreamMethod(), Feed.range("h", "i"));
   }
 
   private int streamedKeys() {
@@ -467,7 +460,7 @@ class StreamedResponsesTest {
 
   /** Returns once the answer has begun; nothing of it is ever read. */
   private <Q, A> ClientCall<Q, A> begin(MethodDescriptor<Q, A> method, Q request) throws Exception {
-    var call = channel().newCall(method, CallOptions.DEFAULT);
+    var call = channel().newCall(method, options);
     var begun = new CountDownLatch(1);
     call.start(
         new ClientCall.Listener<>() {

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import dev.kelvin.api.ResponseMemory;
 import dev.kelvin.proto.etcdserverpb.Compare;
 import dev.kelvin.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kelvin.proto.etcdserverpb.MemberRemoveRequest;
@@ -21,12 +20,8 @@ import dev.kelvin.proto.etcdserverpb.ResponseHeader;
 import dev.kelvin.proto.etcdserverpb.ResponseOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.etcdserverpb.TxnResponse;
-import dev.kelvin.proto.etcdserverpb.WatchResponse;
-import dev.kelvin.proto.mvccpb.Event;
 import dev.kelvin.proto.mvccpb.KeyValue;
-import java.io.IOException;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,10 +63,8 @@ class GatewayJsonTest {
     assertEquals(List.of(expected), read(json, expected.getDefaultInstanceForType(), false));
   }
 
-  private static void assertResponse(String expected, Message response, boolean line)
-      throws Exception {
-    var memory = new GatewayMemory(new ResponseMemory(0));
-    assertEquals(expected, GatewayJson.write(response, line, memory).toString());
+  private static void assertResponse(String expected, Message response) {
+    assertEquals(expected, ResponseJsonTest.translate(response, 1));
   }
 
   @Test
@@ -96,12 +89,10 @@ class GatewayJsonTest {
 
   @Test
   void responsesAreAsInTheDocumentation() throws Exception {
-    assertResponse(
-        "{" + HEADER_JSON + "}", PutResponse.newBuilder().setHeader(HEADER).build(), false);
+    assertResponse("{" + HEADER_JSON + "}", PutResponse.newBuilder().setHeader(HEADER).build());
     assertResponse(
         "{" + HEADER_JSON + ",\"kvs\":[" + PAIR_JSON + "],\"count\":\"1\"}",
-        RangeResponse.newBuilder().setHeader(HEADER).addKvs(PAIR).setCount(1).build(),
-        false);
+        RangeResponse.newBuilder().setHeader(HEADER).addKvs(PAIR).setCount(1).build());
     var put = PutResponse.newBuilder().setHeader(ResponseHeader.newBuilder().setRevision(3));
     assertResponse(
         "{"
@@ -112,34 +103,7 @@ class GatewayJsonTest {
             .setHeader(HEADER)
             .setSucceeded(true)
             .addResponses(ResponseOp.newBuilder().setResponsePut(put))
-            .build(),
-        false);
-  }
-
-  @Test
-  void eachResponseOfAStreamIsALine() throws Exception {
-    assertResponse(
-        "{\"result\":{" + HEADER_JSON + ",\"created\":true}}\n",
-        WatchResponse.newBuilder().setHeader(HEADER).setCreated(true).build(),
-        true);
-    assertResponse(
-        "{\"result\":{" + HEADER_JSON + ",\"events\":[{\"kv\":" + PAIR_JSON + "}]}}\n",
-        WatchResponse.newBuilder()
-            .setHeader(HEADER)
-            .addEvents(Event.newBuilder().setKv(PAIR))
-            .build(),
-        true);
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 3})
-  void aWatchResponseIsWrittenEventByEventWithTheSameResult(int events) throws Exception {
-    var head = WatchResponse.newBuilder().setHeader(HEADER).setWatchId(7).setFragment(true).build();
-    var event = Event.newBuilder().setKv(PAIR).setPrevKv(PAIR).build();
-    var rest = WatchResponse.newBuilder().addAllEvents(Collections.nCopies(events, event)).build();
-    var message = rest.toByteString().concat(head.toByteString());
-    var text = GatewayJson.writeWatch(message, new GatewayMemory(new ResponseMemory(0)));
-    assertResponse(text.toString(), WatchResponse.parseFrom(message), true);
+            .build());
   }
 
   @ParameterizedTest
@@ -206,32 +170,5 @@ class GatewayJsonTest {
     var refusal = assertThrows(InvalidProtocolBufferException.class, () -> read(json, type, false));
     int length = refusal.getMessage().length();
     assertTrue(length <= 500, "length " + length);
-  }
-
-  /** The objects of a short key take more memory than its bytes. */
-  @Test
-  void aRangeOfShortKeysNeedsManyTimesItsSize() throws Exception {
-    var range = RangeResponse.newBuilder().addAllKvs(Collections.nCopies(10_000, PAIR)).build();
-    var bytes = range.toByteString();
-    var type = RangeResponse.getDefaultInstance();
-    var budget = new ResponseMemory(10L * bytes.size());
-    assertEquals(range, GatewayJson.parse(bytes, type, new GatewayMemory(budget)));
-    assertTrue(budget.taken() > 5L * bytes.size(), "taken " + budget.taken());
-    assertThrows(
-        IOException.class, () -> GatewayJson.parse(bytes, type, new GatewayMemory(budget)));
-  }
-
-  @Test
-  void aLongResponseNeedsMemory() throws Exception {
-    var value = ByteString.copyFrom(new byte[30_000]);
-    var response = RangeResponse.newBuilder().addKvs(PAIR.toBuilder().setValue(value)).build();
-    var budget = new ResponseMemory(30_000);
-    var memory = new GatewayMemory(budget);
-    int length = GatewayJson.write(response, false, memory).length();
-    assertTrue(length > 40_000, "length " + length);
-    assertTrue(budget.taken() > 0);
-    assertThrows(IOException.class, () -> GatewayJson.write(response, false, memory));
-    memory.close();
-    assertEquals(0, budget.taken());
   }
 }

@@ -7,10 +7,10 @@ import static dev.kelvin.store.Feed.grant;
 import static dev.kelvin.store.Feed.put;
 import static dev.kelvin.store.Feed.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest.SortOrder;
 import dev.kelvin.proto.etcdserverpb.RangeRequest.SortTarget;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class StreamedRangeTest {
+class RangeCursorTest {
   private final SimStoreDirectory directory = new SimStoreDirectory();
   private Store store;
   private Feed feed;
@@ -50,38 +50,25 @@ class StreamedRangeTest {
 
   /** What a client makes of a long answer. */
   static Outcome read(Store store, RangeRequest request, int pieceBytes) {
-    return read(store.list(request), pieceBytes);
+    return Cursors.read(store.cursor(request, 0), 100, pieceBytes);
   }
 
-  private static Outcome read(StreamedRange opened, int pieceBytes) {
-    try (var listing = opened) {
-      if (listing.refusal() != null) {
-        return new Outcome.Failed(listing.refusal());
-      }
-      measure(listing);
-      return new Outcome.Done(rest(listing, pieceBytes));
+  static boolean takesOneStep(Store store, RangeRequest request) {
+    try (var cursor = store.cursor(request, 0)) {
+      return cursor.step(Effort.SHORT.stepKeys).complete();
     }
   }
 
-  private static void measure(StreamedRange listing) {
-    while (!listing.measure()) {
-      // It is done in steps.
-    }
+  private static RangeCursor cursor(CachedDatabase database, RangeRequest request) {
+    return new DatabaseCursor(database, request, 0, new StoreMeter(), _ -> {});
   }
 
-  private static RangeResponse rest(StreamedRange listing, int pieceBytes) {
-    var answer = listing.frame().toBuilder();
-    long bytes = 0;
-    try {
-      for (var piece = listing.next(pieceBytes); piece != null; piece = listing.next(pieceBytes)) {
-        bytes += piece.length;
-        answer.mergeFrom(piece);
-      }
-    } catch (InvalidProtocolBufferException e) {
-      throw new AssertionError(e);
-    }
-    assertEquals(listing.bytes(), bytes, "the length was told before");
-    return answer.build();
+  /** Reads a range as a transaction does. */
+  private static Outcome atOnce(Source source, RangeRequest request) {
+    var refusal = Ranges.refusal(source, request.getRevision());
+    return refusal != null
+        ? new Outcome.Failed(refusal)
+        : new Outcome.Done(Ranges.answer(source, request, source.revision(), Long.MAX_VALUE));
   }
 
   @Test
@@ -91,27 +78,28 @@ class StreamedRangeTest {
       feed.run(put("k" + i, "x".repeat(200_000)));
     }
     var then = feed.read(range("k", "l"));
-    try (var listing = store.list(range("k", "l"))) {
-      measure(listing);
+    try (var listing = store.cursor(range("k", "l"), 0)) {
+      var measured = Cursors.complete(listing, 100);
       feed.run(put("k3", "another, longer"));
       feed.run(delete("k5", "k9"));
       feed.run(compaction(store.revision()));
       while (store.housekeep()) {
         // Until the old versions are gone.
       }
-      assertEquals(then, rest(listing, 20));
+      assertEquals(new Outcome.Done(then), Cursors.rest(listing, measured, 20));
     }
   }
 
   @Test
   void rowsOfEarlierReleasesWithoutTheLengthOfTheValueAreMeasured() throws Exception {
     for (int i = 0; i < 20; i++) {
-      feed.run(put("k" + i, "x".repeat(i * 20)));
+      feed.run(put("k" + i, "x".repeat(i * 20_000)));
     }
     var written = feed.read(range("k", "l"));
     store.flush();
     store.close();
-    var database = Database.open(directory.env(), directory.live(), StoreConfig.simulated(), false);
+    var database =
+        new CachedDatabase(directory.env(), directory.live(), StoreConfig.simulated(), false);
     var rows = new RowBatch(database.events());
     for (int i = 0; i < 15; i++) {
       var row = RowFormat.now(bytes("k" + i));
@@ -176,9 +164,9 @@ class StreamedRangeTest {
       var keys = RangeResponse.newBuilder().addAllKvs(feed.read(request).getKvsList()).build();
       assertEquals(
           keys.getSerializedSize(), store.length(request, Long.MAX_VALUE, Effort.LONG), "" + limit);
-      long shortly = limit > 0 && limit <= 10_000 ? keys.getSerializedSize() : -1;
+      long shortly = keys.getSerializedSize();
       assertEquals(shortly, store.length(request, Long.MAX_VALUE, Effort.SHORT), "" + limit);
-      long briefly = limit <= 500 ? shortly : -1;
+      long briefly = limit > 0 && limit <= 500 ? shortly : -1;
       assertEquals(briefly, store.length(request, Long.MAX_VALUE, Effort.BRIEF), "" + limit);
     }
   }
@@ -225,8 +213,9 @@ class StreamedRangeTest {
     try (var source = DatabaseSource.ranges(database)) {
       for (int i = 0; i < 1000; i++) {
         var request = requests.range(source.revision());
-        var paused = new StreamedRange(database, request, _ -> {}, 1 + i % 3);
-        assertEquals(Ranges.run(source, request), read(paused, 40), request::toString);
+        var paused = cursor(database, request);
+        assertEquals(
+            atOnce(source, request), Cursors.read(paused, 1 + i % 3, 40), request::toString);
       }
     } finally {
       database.retire();
@@ -248,8 +237,8 @@ class StreamedRangeTest {
       for (int limit : new int[] {0, 2, 4}) {
         var sorted =
             range("k", "l").toBuilder().setSortTarget(SortTarget.VALUE).setLimit(limit).build();
-        var paused = new StreamedRange(database, sorted, _ -> {}, 3);
-        assertEquals(Ranges.run(source, sorted), read(paused, 1));
+        var paused = cursor(database, sorted);
+        assertEquals(atOnce(source, sorted), Cursors.read(paused, 3, 1));
       }
     } finally {
       database.retire();
@@ -259,10 +248,10 @@ class StreamedRangeTest {
   @Test
   void aStoreThatClosesWaitsForNoReader() {
     feed.run(put("a", "1"));
-    try (var listing = store.list(range("a", "b"))) {
-      measure(listing);
+    try (var listing = store.cursor(range("a", "b"), 0)) {
+      Cursors.complete(listing, 100);
       store.close();
-      assertThrows(StreamedRange.GoneException.class, () -> listing.next(1));
+      assertThrows(RangeCursor.GoneException.class, listing::outcome);
     }
   }
 
@@ -281,39 +270,38 @@ class StreamedRangeTest {
         Thread.onSpinWait();
       }
       var now = range("a", "b");
-      assertThrows(StreamedRange.GoneException.class, () -> Ranges.run(source, now));
+      assertThrows(RangeCursor.GoneException.class, () -> atOnce(source, now));
       // At this revision, the scan only passes over a key that does not exist yet.
       var past = now.toBuilder().setRevision(1).build();
-      assertThrows(StreamedRange.GoneException.class, () -> Ranges.page(source, past, 1));
+      assertThrows(RangeCursor.GoneException.class, () -> atOnce(source, past));
       var leases = new LeaseRows(source);
-      assertThrows(StreamedRange.GoneException.class, () -> leases.withKeys(7));
+      assertThrows(RangeCursor.GoneException.class, () -> leases.withKeys(7));
     } finally {
       database.release();
       closing.join();
     }
   }
 
-  private static Database database(Consumer<Feed> writes) throws Exception {
+  private static CachedDatabase database(Consumer<Feed> writes) throws Exception {
     var directory = new SimStoreDirectory();
     try (var written = Store.open(directory, StoreConfig.simulated())) {
       writes.accept(new Feed(written));
       written.flush();
     }
-    return Database.open(directory.env(), directory.live(), StoreConfig.simulated(), true);
+    return new CachedDatabase(directory.env(), directory.live(), StoreConfig.simulated(), true);
   }
 
   @Test
-  void aShortAnswerIsGivenAtOnceAndALongOneIsNot() {
-    feed.run(put("a", "x".repeat(100)));
-    assertEquals(bytes("a"), firstKey(store.range(range("a", "c"), 10L, Effort.SHORT)));
-    feed.run(put("b", "x".repeat(100)));
-    assertEquals(null, store.range(range("a", "c"), 110L, Effort.SHORT));
-    assertEquals(bytes("a"), firstKey(store.range(range("a", "c"), 1_000L, Effort.SHORT)));
+  void oneValueOfAnySizeIsGivenAtOnceAndALongListIsNot() {
+    feed.run(put("a", "x".repeat(RangeCursor.SHORT_BYTES)));
+    assertTrue(takesOneStep(store, range("a", "c")));
+    feed.run(put("b", "x"));
+    assertFalse(takesOneStep(store, range("a", "c")));
   }
 
   @Test
   void aRangeWithManyKeysToCountIsNotAnsweredAtOnce() {
-    for (int i = 0; i <= Ranges.FEW_KEYS; i++) {
+    for (int i = 0; i <= Effort.SHORT.stepKeys; i++) {
       feed.add(put("k%05d".formatted(i), "v"));
     }
     feed.apply();
@@ -323,16 +311,11 @@ class StreamedRangeTest {
             all.toBuilder().setCountOnly(true).build(),
             all.toBuilder().setLimit(3).build(),
             all.toBuilder().setLimit(3).setSortOrder(SortOrder.DESCEND).build())) {
-      assertEquals(null, store.range(request, 1_000_000L, Effort.SHORT));
-      try (var listing = store.list(request)) {
-        measure(listing);
-        assertEquals(feed.read(request), listing.whole());
-      }
+      assertFalse(takesOneStep(store, request));
+      assertEquals(Effort.SHORT.stepKeys + 1, feed.read(request).getCount());
     }
-    feed.run(delete("k00000", ""));
-    var answer =
-        (Outcome.Done) store.range(all.toBuilder().setLimit(3).build(), 1_000_000L, Effort.SHORT);
-    assertEquals(Ranges.FEW_KEYS, ((RangeResponse) answer.response()).getCount());
+    feed.run(delete("k00000", "k00002"));
+    assertTrue(takesOneStep(store, all.toBuilder().setLimit(3).build()));
   }
 
   @Test
@@ -346,12 +329,12 @@ class StreamedRangeTest {
     while (store.hasHousekeeping()) {
       store.housekeep();
     }
-    for (int i = 0; i < Ranges.FEW_KEYS + 100; i++) {
+    for (int i = 0; i < Effort.SHORT.stepKeys + 100; i++) {
       feed.add(put("k%05d".formatted(i), ""));
     }
     feed.apply();
-    assertEquals(null, store.range(request, 1_000_000L, Effort.SHORT));
-    assertEquals(Ranges.FEW_KEYS + 100, feed.read(request).getCount());
+    assertFalse(takesOneStep(store, request));
+    assertEquals(Effort.SHORT.stepKeys + 100, feed.read(request).getCount());
   }
 
   @Test
@@ -368,8 +351,8 @@ class StreamedRangeTest {
     var request = range("k", "l");
     for (var outcome :
         List.of(
-            store.range(request, false),
-            store.page(request, Long.MAX_VALUE),
+            Cursors.range(store, request),
+            Cursors.page(store, request, Long.MAX_VALUE),
             read(store, request, 100_000))) {
       var kvs = ((RangeResponse) ((Outcome.Done) outcome).response()).getKvsList();
       assertEquals(
@@ -403,14 +386,10 @@ class StreamedRangeTest {
     content[50_000]++;
     Files.write(largest, content);
     try (var damaged = Store.open(FileStoreDirectory.open(dir), config);
-        var listing = damaged.list(range("a", "b"))) {
-      measure(listing);
-      var e = assertThrows(StoreException.class, listing::whole);
+        var listing = damaged.cursor(range("a", "b"), 0)) {
+      Cursors.complete(listing, 100);
+      var e = assertThrows(StoreException.class, listing::outcome);
       assertEquals(e, damaged.failure().orElseThrow());
     }
-  }
-
-  private static Object firstKey(Outcome outcome) {
-    return ((RangeResponse) ((Outcome.Done) outcome).response()).getKvs(0).getKey();
   }
 }

@@ -1,0 +1,167 @@
+package dev.kelvin.api.rest;
+
+import static io.netty.buffer.ByteBufUtil.writeAscii;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.WireFormat;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayDeque;
+import java.util.Base64;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Translates one response from protobuf's encoding into its JSON mapping while it arrives, with
+ * memory that does not depend on its length. Protobuf's library needs all of a message as objects.
+ * The fields keep their order, and the elements of a list must follow each other.
+ */
+@NullMarked
+final class ResponseJson {
+  /** A tag, and a number or a length. */
+  private static final int MAX_FIELD_HEAD_BYTES = 15;
+
+  /** A message that has begun. */
+  private static final class Level {
+    final Descriptor type;
+
+    /** What is left of the response when this message ends. */
+    final long restBytes;
+
+    @Nullable FieldDescriptor lastField;
+
+    Level(Descriptor type, long restBytes) {
+      this.type = type;
+      this.restBytes = restBytes;
+    }
+
+    boolean inList() {
+      return lastField != null && lastField.isRepeated();
+    }
+  }
+
+  private final ArrayDeque<Level> levels = new ArrayDeque<>();
+  private long restBytes;
+
+  /** What is left of the string that has begun; -1 outside of strings. */
+  private long stringBytes = -1;
+
+  private boolean binary;
+
+  ResponseJson(Descriptor type, long lengthBytes) {
+    restBytes = lengthBytes;
+    levels.push(new Level(type, 0));
+  }
+
+  /** Bytes of the response that are not translated yet. */
+  long restBytes() {
+    return restBytes;
+  }
+
+  /**
+   * Translates what has arrived, except for a few bytes that need those after them.
+   *
+   * @return whether the response is complete
+   */
+  boolean translate(ByteBuf in, ByteBuf out) {
+    while (!levels.isEmpty()) {
+      var level = levels.element();
+      if (stringBytes >= 0) {
+        if (!string(in, out)) {
+          return false;
+        }
+      } else if (restBytes == level.restBytes) {
+        writeAscii(out, level.lastField == null ? "{}" : level.inList() ? "]}" : "}");
+        levels.pop();
+      } else if (in.readableBytes() < Math.min(restBytes, MAX_FIELD_HEAD_BYTES)) {
+        return false;
+      } else {
+        field(level, in, out);
+      }
+    }
+    return true;
+  }
+
+  private void field(Level level, ByteBuf in, ByteBuf out) {
+    int tag = (int) varint(in);
+    long value = varint(in);
+    if (value == 0 && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_VARINT) {
+      return;
+    }
+    var field = level.type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+    if (field.equals(level.lastField)) {
+      out.writeByte(',');
+    } else {
+      writeAscii(out, level.lastField == null ? "{\"" : level.inList() ? "],\"" : ",\"");
+      writeAscii(out, field.getName());
+      writeAscii(out, field.isRepeated() ? "\":[" : "\":");
+      level.lastField = field;
+    }
+    switch (field.getType()) {
+      case MESSAGE -> levels.push(new Level(field.getMessageType(), restBytes - value));
+      case STRING, BYTES -> {
+        out.writeByte('"');
+        stringBytes = value;
+        binary = field.getType() == FieldDescriptor.Type.BYTES;
+      }
+      default -> writeAscii(out, scalar(field, value));
+    }
+  }
+
+  private static String scalar(FieldDescriptor field, long value) {
+    return switch (field.getType()) {
+      case BOOL -> "true";
+      case UINT32 -> Long.toString(value);
+      case INT64 -> "\"" + value + "\"";
+      case UINT64 -> "\"" + Long.toUnsignedString(value) + "\"";
+      case ENUM -> {
+        var constant = field.getEnumType().findValueByNumber((int) value);
+        yield constant == null ? Long.toString(value) : "\"" + constant.getName() + "\"";
+      }
+      default -> throw new IllegalStateException("no response has a field like " + field);
+    };
+  }
+
+  /** Returns whether the string has ended. */
+  private boolean string(ByteBuf in, ByteBuf out) {
+    boolean ends = in.readableBytes() >= stringBytes;
+    // Base64 takes three bytes at a time.
+    var part = new byte[ends ? (int) stringBytes : in.readableBytes() / 3 * 3];
+    in.readBytes(part);
+    restBytes -= part.length;
+    stringBytes = ends ? -1 : stringBytes - part.length;
+    if (binary) {
+      out.writeBytes(Base64.getEncoder().encode(part));
+    } else {
+      escape(part, out);
+    }
+    if (ends) {
+      out.writeByte('"');
+    }
+    return ends;
+  }
+
+  private static void escape(byte[] text, ByteBuf out) {
+    for (byte next : text) {
+      if (next == '"' || next == '\\') {
+        out.writeByte('\\').writeByte(next);
+      } else if (next >= 0 && next < ' ') {
+        writeAscii(out, "\\u%04x".formatted(next));
+      } else {
+        out.writeByte(next);
+      }
+    }
+  }
+
+  private long varint(ByteBuf in) {
+    long value = 0;
+    for (int shift = 0; ; shift += 7) {
+      byte next = in.readByte();
+      restBytes--;
+      value |= (next & 0x7fL) << shift;
+      if (next >= 0) {
+        return value;
+      }
+    }
+  }
+}
