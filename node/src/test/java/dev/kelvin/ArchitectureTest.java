@@ -100,13 +100,13 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule SERVERS_DO_NOT_USE_EACH_OTHER =
-      slices().matching("dev.kelvin.api.(*)..").should().notDependOnEachOther();
+      slices().matching("dev.kelvin.api.(etcd|rest|cache)..").should().notDependOnEachOther();
 
   @ArchTest
   static final ArchRule CODE_OF_ALL_SERVERS_USES_NO_TRANSPORT =
       noClasses()
           .that()
-          .resideInAPackage("dev.kelvin.api")
+          .resideInAnyPackage("dev.kelvin.api", "dev.kelvin.api.[call|check|read|lock]")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(
@@ -116,7 +116,7 @@ class ArchitectureTest {
   static final ArchRule REQUESTS_ARE_PARSED_WITHOUT_UNKNOWN_FIELDS =
       noClasses()
           .that()
-          .resideInAPackage("dev.kelvin.api.etcd")
+          .resideInAPackage("dev.kelvin.api.etcd..")
           .and()
           .doNotHaveSimpleName("RequestParser")
           .should()
@@ -229,4 +229,16 @@ class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.grpc..");
+
+  /** These are public only for the other packages of the store. */
+  @ArchTest
+  static final ArchRule ROWS_STAY_IN_THE_STORE =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("dev.kelvin.store..")
+          .should()
+          .dependOnClassesThat(
+              resideInAPackage("dev.kelvin.store.[scan|read|apply]")
+                  .and(not(nameMatching(".*[.]ReadOnlyTxn")))
+                  .or(nameMatching(".*[.]rocks[.](Database|Row.*)")));
 }

@@ -44,7 +44,7 @@ public final class Bench {
     System.exit(execute(new PrintWriter(System.out, true), args));
   }
 
-  static int execute(PrintWriter out, String... args) {
+  public static int execute(PrintWriter out, String... args) {
     try {
       var invocation = Invocation.parse(program(), List.of(args));
       if (invocation.text() == null) {

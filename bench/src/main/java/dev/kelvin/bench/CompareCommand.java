@@ -1,5 +1,26 @@
 package dev.kelvin.bench;
 
+import dev.kelvin.bench.cluster.ApiServer;
+import dev.kelvin.bench.cluster.EtcdCluster;
+import dev.kelvin.bench.cluster.KelvinCluster;
+import dev.kelvin.bench.cluster.LocalCluster;
+import dev.kelvin.bench.cluster.Security;
+import dev.kelvin.bench.load.Watchers;
+import dev.kelvin.bench.report.Machine;
+import dev.kelvin.bench.report.Verdicts;
+import dev.kelvin.bench.scenario.Churn;
+import dev.kelvin.bench.scenario.Comparison;
+import dev.kelvin.bench.scenario.EtcdBenchmark;
+import dev.kelvin.bench.scenario.KubernetesObjects;
+import dev.kelvin.bench.scenario.LargeRequests;
+import dev.kelvin.bench.scenario.LargeValues;
+import dev.kelvin.bench.scenario.Logins;
+import dev.kelvin.bench.scenario.Million;
+import dev.kelvin.bench.scenario.Mirror;
+import dev.kelvin.bench.scenario.Pipelined;
+import dev.kelvin.bench.scenario.Standing;
+import dev.kelvin.bench.scenario.TenMillion;
+import dev.kelvin.bench.scenario.WholeLists;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;

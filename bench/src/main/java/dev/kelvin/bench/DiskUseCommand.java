@@ -1,6 +1,9 @@
 package dev.kelvin.bench;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.bench.load.Connections;
+import dev.kelvin.bench.load.Pause;
+import dev.kelvin.bench.report.Table;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;

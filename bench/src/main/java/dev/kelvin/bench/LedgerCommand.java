@@ -1,5 +1,7 @@
 package dev.kelvin.bench;
 
+import dev.kelvin.bench.load.Ledger;
+import dev.kelvin.bench.load.SteadyWriters;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;

@@ -1,5 +1,10 @@
 package dev.kelvin.bench;
 
+import dev.kelvin.bench.load.Load;
+import dev.kelvin.bench.load.LoadResult;
+import dev.kelvin.bench.load.Op;
+import dev.kelvin.bench.load.Template;
+import dev.kelvin.bench.report.Table;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;

@@ -1,5 +1,10 @@
 package dev.kelvin.bench;
 
+import dev.kelvin.bench.report.Machine;
+import dev.kelvin.bench.report.Table;
+import dev.kelvin.bench.report.Verdicts;
+import dev.kelvin.bench.scenario.Pages;
+import dev.kelvin.bench.scenario.Standing;
 import dev.kelvin.commandline.Given;
 import java.io.IOException;
 import java.nio.file.Files;

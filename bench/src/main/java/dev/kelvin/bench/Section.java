@@ -1,5 +1,13 @@
 package dev.kelvin.bench;
 
+import dev.kelvin.bench.scenario.Churn;
+import dev.kelvin.bench.scenario.EtcdBenchmark;
+import dev.kelvin.bench.scenario.KubernetesObjects;
+import dev.kelvin.bench.scenario.LargeRequests;
+import dev.kelvin.bench.scenario.LargeValues;
+import dev.kelvin.bench.scenario.Logins;
+import dev.kelvin.bench.scenario.TenMillion;
+import dev.kelvin.bench.scenario.WholeLists;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;

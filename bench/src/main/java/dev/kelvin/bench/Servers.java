@@ -1,5 +1,6 @@
 package dev.kelvin.bench;
 
+import dev.kelvin.bench.load.Connections;
 import dev.kelvin.cli.TlsOptions;
 import dev.kelvin.cli.UserOptions;
 import dev.kelvin.client.Client;

@@ -1,6 +1,7 @@
 package dev.kelvin.bench;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.bench.load.Connections;
 import dev.kelvin.client.Endpoint;
 import dev.kelvin.proto.etcdserverpb.Compare;
 import dev.kelvin.proto.etcdserverpb.KVGrpc;
@@ -28,17 +29,17 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A KV service in memory, on a free port, that can be told to fail its next puts. */
-final class TinyServer extends KVGrpc.KVImplBase implements AutoCloseable {
-  final AtomicInteger putsToRefuse = new AtomicInteger();
-  final TreeMap<String, KeyValue> data = new TreeMap<>();
+public final class TinyServer extends KVGrpc.KVImplBase implements AutoCloseable {
+  public final AtomicInteger putsToRefuse = new AtomicInteger();
+  public final TreeMap<String, KeyValue> data = new TreeMap<>();
   private long revision = 1;
   private final Server server;
 
-  TinyServer() throws IOException {
+  public TinyServer() throws IOException {
     this(InsecureServerCredentials.create());
   }
 
-  TinyServer(ServerCredentials security) throws IOException {
+  public TinyServer(ServerCredentials security) throws IOException {
     server =
         NettyServerBuilder.forAddress(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), security)
@@ -48,11 +49,11 @@ final class TinyServer extends KVGrpc.KVImplBase implements AutoCloseable {
             .start();
   }
 
-  Connections connect(int count) {
+  public Connections connect(int count) {
     return new Connections(List.of(Endpoint.parse(endpoint())), count, Optional.empty(), "");
   }
 
-  String endpoint() {
+  public String endpoint() {
     return "127.0.0.1:" + server.getPort();
   }
 

@@ -4,7 +4,7 @@ import dev.kelvin.proto.care.AddRequest;
 import dev.kelvin.proto.care.MembersResponse;
 import dev.kelvin.proto.care.Routing;
 import dev.kelvin.raft.RaftStatus;
-import dev.kelvin.store.Member;
+import dev.kelvin.store.model.Member;
 import java.util.List;
 
 /** Converts members to and from the messages of the admin service. */

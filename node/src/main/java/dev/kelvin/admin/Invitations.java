@@ -4,7 +4,7 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.proto.care.JoinRequest;
 import dev.kelvin.proto.care.StatusResponse;
-import dev.kelvin.store.ClusterState;
+import dev.kelvin.store.model.ClusterState;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;

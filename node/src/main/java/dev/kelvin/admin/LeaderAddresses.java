@@ -1,8 +1,8 @@
 package dev.kelvin.admin;
 
 import dev.kelvin.proto.care.StatusResponse;
-import dev.kelvin.store.ClusterState;
-import dev.kelvin.store.Member;
+import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.Member;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

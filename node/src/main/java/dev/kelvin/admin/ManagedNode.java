@@ -6,8 +6,8 @@ import dev.kelvin.membership.MemberChanges;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerCredentials;
-import dev.kelvin.store.ClusterState;
-import dev.kelvin.store.Member;
+import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.Member;
 import java.util.List;
 import java.util.Optional;
 

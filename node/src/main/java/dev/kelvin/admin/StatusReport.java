@@ -5,7 +5,7 @@ import dev.kelvin.datadir.DataDirectory;
 import dev.kelvin.membership.MemberRegistration;
 import dev.kelvin.proto.care.State;
 import dev.kelvin.proto.care.StatusResponse;
-import dev.kelvin.store.RevisionBump;
+import dev.kelvin.store.snapshot.RevisionBump;
 import java.io.IOException;
 import java.nio.file.Files;
 

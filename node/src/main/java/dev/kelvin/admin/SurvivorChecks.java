@@ -7,7 +7,7 @@ import dev.kelvin.proto.care.State;
 import dev.kelvin.proto.care.StatusResponse;
 import dev.kelvin.proto.care.StatusResponseOrBuilder;
 import dev.kelvin.raft.Quorum;
-import dev.kelvin.store.Member;
+import dev.kelvin.store.model.Member;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -5,7 +5,7 @@ import dev.kelvin.membership.NodeState;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.runtime.Node;
-import dev.kelvin.store.Alarm;
+import dev.kelvin.store.model.Alarm;
 import java.util.List;
 
 /**

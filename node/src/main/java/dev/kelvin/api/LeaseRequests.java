@@ -1,5 +1,7 @@
 package dev.kelvin.api;
 
+import dev.kelvin.api.call.Exchange;
+import dev.kelvin.api.check.SpaceQuota;
 import dev.kelvin.auth.KeyRanges;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.lease.LeaseQuery;
@@ -14,11 +16,11 @@ import dev.kelvin.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
 import dev.kelvin.runtime.Node;
-import dev.kelvin.store.CommandKind;
-import dev.kelvin.store.Effort;
-import dev.kelvin.store.Lease;
-import dev.kelvin.store.Outcome;
 import dev.kelvin.store.Reader;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.model.Effort;
+import dev.kelvin.store.model.Lease;
+import dev.kelvin.store.model.Outcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;

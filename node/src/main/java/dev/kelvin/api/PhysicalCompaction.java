@@ -1,8 +1,10 @@
 package dev.kelvin.api;
 
+import dev.kelvin.api.call.Exchange;
+import dev.kelvin.api.call.ForwardingExchange;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.runtime.Node;
-import dev.kelvin.store.Outcome;
+import dev.kelvin.store.model.Outcome;
 import java.util.concurrent.RejectedExecutionException;
 
 /**

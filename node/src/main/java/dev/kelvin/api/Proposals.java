@@ -1,11 +1,16 @@
 package dev.kelvin.api;
 
+import dev.kelvin.api.call.Answers;
+import dev.kelvin.api.call.Exchange;
+import dev.kelvin.api.check.Access;
+import dev.kelvin.api.check.LeaseQuota;
+import dev.kelvin.api.check.SpaceQuota;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.replica.Replica;
 import dev.kelvin.runtime.Node;
-import dev.kelvin.store.CommandKind;
-import dev.kelvin.store.Outcome;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.model.Outcome;
 import java.util.function.Supplier;
 
 /** Passes checked requests to the replica, and answers them when they are applied. */

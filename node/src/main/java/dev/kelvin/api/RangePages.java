@@ -2,6 +2,13 @@ package dev.kelvin.api;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.kelvin.api.call.Exchange;
+import dev.kelvin.api.call.InnerExchange;
+import dev.kelvin.api.call.ResponseLimits;
+import dev.kelvin.api.call.StreamedResponse;
+import dev.kelvin.api.check.CheckedRead;
+import dev.kelvin.api.check.RequestChecks;
+import dev.kelvin.api.read.RangeRead;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
 import dev.kelvin.memory.MemoryPool;

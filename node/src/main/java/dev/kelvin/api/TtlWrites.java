@@ -1,5 +1,8 @@
 package dev.kelvin.api;
 
+import dev.kelvin.api.call.Exchange;
+import dev.kelvin.api.call.ForwardingExchange;
+import dev.kelvin.api.call.InnerExchange;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseGrantResponse;
@@ -7,7 +10,7 @@ import dev.kelvin.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseRevokeResponse;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.TxnResponse;
-import dev.kelvin.store.Outcome;
+import dev.kelvin.store.model.Outcome;
 
 /**
  * Conditional writes of a key with a time to live. A lease is granted first, and the write attaches

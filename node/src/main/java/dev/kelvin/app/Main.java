@@ -1,5 +1,16 @@
 package dev.kelvin.app;
 
+import dev.kelvin.app.command.CommandLineParser;
+import dev.kelvin.app.command.Console;
+import dev.kelvin.app.logging.EarlyLogs;
+import dev.kelvin.app.logging.LogOutput;
+import dev.kelvin.app.options.HeapSize;
+import dev.kelvin.app.options.OptionException;
+import dev.kelvin.app.options.Ports;
+import dev.kelvin.app.server.FrameworkSettings;
+import dev.kelvin.app.server.Launch;
+import dev.kelvin.app.server.NodeFactory;
+import dev.kelvin.app.server.NodeStarter;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import java.io.PrintWriter;

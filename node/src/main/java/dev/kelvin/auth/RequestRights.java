@@ -19,7 +19,7 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.StatusRequest;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
-import dev.kelvin.store.LeaseKeys;
+import dev.kelvin.store.model.LeaseKeys;
 import java.util.List;
 
 /**

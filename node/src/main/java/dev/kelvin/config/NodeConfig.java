@@ -2,7 +2,7 @@ package dev.kelvin.config;
 
 import dev.kelvin.compaction.AutoCompaction;
 import dev.kelvin.peer.PeerAddress;
-import dev.kelvin.store.Restoration;
+import dev.kelvin.store.snapshot.Restoration;
 import dev.kelvin.transport.PortTls;
 import java.nio.file.Path;
 import java.util.List;

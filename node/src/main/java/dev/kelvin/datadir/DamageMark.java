@@ -1,8 +1,8 @@
 package dev.kelvin.datadir;
 
-import dev.kelvin.store.FileStoreDirectory;
-import dev.kelvin.store.StoreException;
 import dev.kelvin.store.StoreInspection;
+import dev.kelvin.store.rocks.FileStoreDirectory;
+import dev.kelvin.store.rocks.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import org.jspecify.annotations.NullMarked;

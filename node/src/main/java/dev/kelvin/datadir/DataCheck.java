@@ -2,9 +2,9 @@ package dev.kelvin.datadir;
 
 import dev.kelvin.error.FileErrors;
 import dev.kelvin.log.CorruptLogException;
-import dev.kelvin.store.NoSpaceException;
-import dev.kelvin.store.StoreException;
-import dev.kelvin.store.UnknownFormatException;
+import dev.kelvin.store.model.NoSpaceException;
+import dev.kelvin.store.model.UnknownFormatException;
+import dev.kelvin.store.rocks.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -10,18 +10,18 @@ import dev.kelvin.log.LogConfig;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntryKind;
 import dev.kelvin.raft.HardState;
-import dev.kelvin.store.CommandCodec;
-import dev.kelvin.store.CommandKind;
-import dev.kelvin.store.FileStoreDirectory;
-import dev.kelvin.store.Member;
-import dev.kelvin.store.MemberChange;
-import dev.kelvin.store.MemberChangeCodec;
-import dev.kelvin.store.NoSpaceException;
-import dev.kelvin.store.Restoration;
-import dev.kelvin.store.RevisionBump;
-import dev.kelvin.store.SnapshotFile;
 import dev.kelvin.store.Store;
-import dev.kelvin.store.StoreConfig;
+import dev.kelvin.store.command.CommandCodec;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.command.MemberChangeCodec;
+import dev.kelvin.store.model.Member;
+import dev.kelvin.store.model.MemberChange;
+import dev.kelvin.store.model.NoSpaceException;
+import dev.kelvin.store.rocks.FileStoreDirectory;
+import dev.kelvin.store.rocks.StoreConfig;
+import dev.kelvin.store.snapshot.Restoration;
+import dev.kelvin.store.snapshot.RevisionBump;
+import dev.kelvin.store.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,7 +107,7 @@ public final class Storage {
    * entry that founds the cluster. A node that joins cannot get the file's data from the log, so
    * the leader sends it a snapshot.
    *
-   * @throws dev.kelvin.store.BadSnapshotFileException if the file is damaged or incomplete
+   * @throws dev.kelvin.store.snapshot.BadSnapshotFileException if the file is damaged or incomplete
    * @throws NoSpaceException if the disk has too little space
    */
   public static SnapshotFile.Summary restore(

@@ -3,7 +3,7 @@ package dev.kelvin.group;
 import dev.kelvin.lease.Lessor;
 import dev.kelvin.meter.Histogram;
 import dev.kelvin.replica.ReplicaMeter;
-import dev.kelvin.store.StoreMeter;
+import dev.kelvin.store.model.StoreMeter;
 import java.util.function.LongSupplier;
 
 /**

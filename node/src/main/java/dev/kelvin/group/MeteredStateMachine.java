@@ -2,9 +2,9 @@ package dev.kelvin.group;
 
 import dev.kelvin.meter.Histogram;
 import dev.kelvin.raft.Entry;
-import dev.kelvin.store.ClusterState;
-import dev.kelvin.store.Position;
-import dev.kelvin.store.StateMachine;
+import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.Position;
+import dev.kelvin.store.model.StateMachine;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;

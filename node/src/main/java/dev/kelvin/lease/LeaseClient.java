@@ -6,7 +6,7 @@ import dev.kelvin.proto.lease.AskRequest;
 import dev.kelvin.proto.lease.AskResponse;
 import dev.kelvin.proto.lease.LeaseTimesGrpc;
 import dev.kelvin.proto.lease.Question;
-import dev.kelvin.store.ClusterState;
+import dev.kelvin.store.model.ClusterState;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.ChannelOption;

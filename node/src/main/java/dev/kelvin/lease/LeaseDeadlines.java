@@ -1,7 +1,7 @@
 package dev.kelvin.lease;
 
-import dev.kelvin.store.Lease;
-import dev.kelvin.store.LeaseChange;
+import dev.kelvin.store.model.Lease;
+import dev.kelvin.store.model.LeaseChange;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

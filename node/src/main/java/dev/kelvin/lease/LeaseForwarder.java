@@ -2,7 +2,7 @@ package dev.kelvin.lease;
 
 import dev.kelvin.error.ApiError;
 import dev.kelvin.replica.Replica;
-import dev.kelvin.store.Lease;
+import dev.kelvin.store.model.Lease;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;

@@ -1,7 +1,7 @@
 package dev.kelvin.lease;
 
 import dev.kelvin.error.ApiError;
-import dev.kelvin.store.Lease;
+import dev.kelvin.store.model.Lease;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

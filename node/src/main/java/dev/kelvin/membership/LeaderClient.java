@@ -1,8 +1,8 @@
 package dev.kelvin.membership;
 
 import dev.kelvin.error.ApiError;
-import dev.kelvin.store.ClusterState;
-import dev.kelvin.store.MemberChange;
+import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.MemberChange;
 import java.util.Optional;
 import java.util.function.Consumer;
 

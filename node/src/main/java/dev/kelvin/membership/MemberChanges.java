@@ -1,8 +1,8 @@
 package dev.kelvin.membership;
 
 import dev.kelvin.error.ApiError;
-import dev.kelvin.store.Member;
-import dev.kelvin.store.MemberChange;
+import dev.kelvin.store.model.Member;
+import dev.kelvin.store.model.MemberChange;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

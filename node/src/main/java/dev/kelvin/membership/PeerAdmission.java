@@ -3,7 +3,7 @@ package dev.kelvin.membership;
 import dev.kelvin.datadir.Identity;
 import dev.kelvin.peer.PeerGate;
 import dev.kelvin.peer.PeerIdentity;
-import dev.kelvin.store.ClusterState;
+import dev.kelvin.store.model.ClusterState;
 import io.grpc.Status;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -2,9 +2,9 @@ package dev.kelvin.membership;
 
 import dev.kelvin.datadir.Ids;
 import dev.kelvin.peer.PeerAddress;
-import dev.kelvin.store.ClusterState;
-import dev.kelvin.store.Member;
-import dev.kelvin.store.MemberChange;
+import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.Member;
+import dev.kelvin.store.model.MemberChange;
 import java.util.HashMap;
 import java.util.List;
 

@@ -2,10 +2,10 @@ package dev.kelvin.peer;
 
 import dev.kelvin.proto.peer.Hello;
 import dev.kelvin.raft.Message.InstallSnapshot;
-import dev.kelvin.store.ClusterState;
-import dev.kelvin.store.FileCheck;
-import dev.kelvin.store.StateMachine.Snapshot;
-import dev.kelvin.store.StoreException;
+import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.StateMachine.Snapshot;
+import dev.kelvin.store.rocks.StoreException;
+import dev.kelvin.store.snapshot.FileCheck;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.netty.channel.ChannelOption;

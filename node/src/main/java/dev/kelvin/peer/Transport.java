@@ -1,8 +1,8 @@
 package dev.kelvin.peer;
 
 import dev.kelvin.raft.Message.InstallSnapshot;
-import dev.kelvin.store.ClusterState;
-import dev.kelvin.store.StateMachine.Snapshot;
+import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.StateMachine.Snapshot;
 
 /** Sends messages and snapshots to other members. Thread-safe. Calls return at once. */
 public interface Transport {

@@ -4,7 +4,7 @@ import dev.kelvin.raft.Membership;
 import dev.kelvin.raft.Message;
 import dev.kelvin.raft.Message.InstallSnapshot;
 import dev.kelvin.raft.SnapshotMeta;
-import dev.kelvin.store.ClusterState;
+import dev.kelvin.store.model.ClusterState;
 
 /**
  * Messages to the raft loop from the other loops, the transport and the node. They are never

@@ -2,8 +2,8 @@ package dev.kelvin.replica;
 
 import dev.kelvin.replica.Replica.Completion;
 import dev.kelvin.replica.Replica.Failure;
-import dev.kelvin.store.CommandCodec;
-import dev.kelvin.store.Outcome;
+import dev.kelvin.store.command.CommandCodec;
+import dev.kelvin.store.model.Outcome;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;

@@ -11,8 +11,8 @@ import dev.kelvin.raft.Raft;
 import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.raft.SnapshotMeta;
 import dev.kelvin.replica.Replica.Failure;
-import dev.kelvin.store.StateMachine;
-import dev.kelvin.store.StateMachine.Snapshot;
+import dev.kelvin.store.model.StateMachine;
+import dev.kelvin.store.model.StateMachine.Snapshot;
 import java.util.ArrayDeque;
 import java.util.List;
 

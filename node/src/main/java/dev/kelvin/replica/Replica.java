@@ -3,8 +3,8 @@ package dev.kelvin.replica;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.raft.RaftStatus;
-import dev.kelvin.store.CommandKind;
-import dev.kelvin.store.Outcome;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.model.Outcome;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 

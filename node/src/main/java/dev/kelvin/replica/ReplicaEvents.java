@@ -2,7 +2,7 @@ package dev.kelvin.replica;
 
 import dev.kelvin.raft.RaftListener;
 import dev.kelvin.raft.SnapshotMeta;
-import dev.kelvin.store.ClusterState;
+import dev.kelvin.store.model.ClusterState;
 
 /**
  * Informs the node about events of its replica. The node logs them and reacts to membership

@@ -1,7 +1,7 @@
 package dev.kelvin.replica;
 
-import dev.kelvin.store.CommandCodec;
-import dev.kelvin.store.GrowthCheck;
+import dev.kelvin.store.command.CommandCodec;
+import dev.kelvin.store.command.GrowthCheck;
 
 /**
  * Decides which commands a leader refuses to propose while disk space is short: those that add

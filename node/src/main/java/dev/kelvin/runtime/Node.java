@@ -5,7 +5,7 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.membership.MemberChanges;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.peer.PeerMeters;
-import dev.kelvin.store.ClusterState;
+import dev.kelvin.store.model.ClusterState;
 import java.util.Optional;
 import java.util.function.Consumer;
 

@@ -20,7 +20,7 @@ import dev.kelvin.proto.care.UpdateRequest;
 import dev.kelvin.proto.lease.AskRequest;
 import dev.kelvin.proto.peer.HashRequest;
 import dev.kelvin.proto.peer.PingRequest;
-import dev.kelvin.store.Member;
+import dev.kelvin.store.model.Member;
 import io.grpc.Status;
 import java.security.cert.X509Certificate;
 import java.util.List;

@@ -5,7 +5,7 @@ import dev.kelvin.group.RaftGroup;
 import dev.kelvin.log.CorruptLogException;
 import dev.kelvin.raft.CompactedException;
 import dev.kelvin.raft.Entry;
-import dev.kelvin.store.StoreException;
+import dev.kelvin.store.rocks.StoreException;
 import dev.kelvin.task.LowPriority;
 import java.io.IOException;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.group.RaftGroup;
 import dev.kelvin.proto.users.AuthCommand;
 import dev.kelvin.raft.RaftStatus;
-import dev.kelvin.store.Member;
+import dev.kelvin.store.model.Member;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

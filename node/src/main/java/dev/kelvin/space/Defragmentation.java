@@ -1,7 +1,7 @@
 package dev.kelvin.space;
 
-import dev.kelvin.store.NoSpaceException;
 import dev.kelvin.store.Store;
+import dev.kelvin.store.model.NoSpaceException;
 import java.io.IOException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;

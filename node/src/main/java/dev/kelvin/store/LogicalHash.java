@@ -1,5 +1,6 @@
 package dev.kelvin.store;
 
+import dev.kelvin.store.model.Version;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 

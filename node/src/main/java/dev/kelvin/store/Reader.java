@@ -6,6 +6,15 @@ import dev.kelvin.proto.etcdserverpb.HashKVRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.mvccpb.KeyValue;
+import dev.kelvin.store.model.Alarm;
+import dev.kelvin.store.model.Change;
+import dev.kelvin.store.model.ChangesRead;
+import dev.kelvin.store.model.Effort;
+import dev.kelvin.store.model.Lease;
+import dev.kelvin.store.model.LeaseKeys;
+import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.model.RangeCursor;
+import dev.kelvin.store.snapshot.SnapshotExport;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -143,7 +152,7 @@ public interface Reader {
    * @param savedAt time for the header of the copy, in milliseconds since 1970
    * @param writer version of the program, for the header of the copy
    * @return the copy, which the caller must close
-   * @throws NoSpaceException when the disk is full
+   * @throws dev.kelvin.store.model.NoSpaceException when the disk is full
    * @throws IllegalStateException when the store is closed
    */
   SnapshotExport export(long savedAt, String writer);

@@ -2,6 +2,19 @@ package dev.kelvin.store;
 
 import dev.kelvin.proto.etcdserverpb.HashKVResponse;
 import dev.kelvin.proto.etcdserverpb.HashResponse;
+import dev.kelvin.store.apply.Alarms;
+import dev.kelvin.store.apply.Applier;
+import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.model.Position;
+import dev.kelvin.store.model.RangeCursor;
+import dev.kelvin.store.model.Version;
+import dev.kelvin.store.read.Ranges;
+import dev.kelvin.store.rocks.AuthRow;
+import dev.kelvin.store.rocks.Meta;
+import dev.kelvin.store.rocks.RowFormat;
+import dev.kelvin.store.scan.DatabaseSource;
+import dev.kelvin.store.scan.LeaseRows;
+import dev.kelvin.store.scan.RowIterator;
 import java.util.Arrays;
 
 /** Computes hashes of one state of a database. They are equal on members with the same state. */

@@ -10,6 +10,34 @@ import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntrySource;
+import dev.kelvin.store.apply.OpenStore;
+import dev.kelvin.store.apply.ReadOnlyTxn;
+import dev.kelvin.store.command.AuthEntry;
+import dev.kelvin.store.command.LoggedUsers;
+import dev.kelvin.store.model.Alarm;
+import dev.kelvin.store.model.Change;
+import dev.kelvin.store.model.ChangeListener;
+import dev.kelvin.store.model.ChangesRead;
+import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.Effort;
+import dev.kelvin.store.model.Lease;
+import dev.kelvin.store.model.LeaseKeys;
+import dev.kelvin.store.model.LeaseListener;
+import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.model.Position;
+import dev.kelvin.store.model.RangeCursor;
+import dev.kelvin.store.model.StateMachine;
+import dev.kelvin.store.model.StoreMeter;
+import dev.kelvin.store.read.DatabaseCursor;
+import dev.kelvin.store.rocks.StoreConfig;
+import dev.kelvin.store.rocks.StoreDirectory;
+import dev.kelvin.store.rocks.StoreException;
+import dev.kelvin.store.scan.CachedDatabase;
+import dev.kelvin.store.scan.DatabaseSource;
+import dev.kelvin.store.scan.LeaseRows;
+import dev.kelvin.store.snapshot.Checkpoints;
+import dev.kelvin.store.snapshot.Exports;
+import dev.kelvin.store.snapshot.SnapshotExport;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,8 +51,9 @@ import org.rocksdb.RocksDBException;
  * etcd's multi-version key-value model on RocksDB. RocksDB's own write-ahead log is off. After a
  * crash, the lost changes are applied again from the Raft log, beginning after {@link #durable}.
  *
- * <p>A write that finds no space on the disk throws {@link NoSpaceException} and can be repeated.
- * Every other failure of the database throws {@link StoreException}. Then the store must be closed.
+ * <p>A write that finds no space on the disk throws {@link dev.kelvin.store.model.NoSpaceException}
+ * and can be repeated. Every other failure of the database throws {@link StoreException}. Then the
+ * store must be closed.
  */
 public final class Store implements StateMachine, Reader {
   private final StoreDirectory directory;
@@ -53,7 +82,7 @@ public final class Store implements StateMachine, Reader {
   }
 
   /**
-   * @throws UnknownFormatException if a later version wrote the store
+   * @throws dev.kelvin.store.model.UnknownFormatException if a later version wrote the store
    */
   public static Store open(StoreDirectory directory, StoreConfig config) {
     return new Store(directory, config);
@@ -312,7 +341,7 @@ public final class Store implements StateMachine, Reader {
    * files in addition to the old ones.
    *
    * @return false if the store was closed or replaced in the meantime
-   * @throws NoSpaceException when the disk is full
+   * @throws dev.kelvin.store.model.NoSpaceException when the disk is full
    */
   public boolean reclaim() {
     return use(state -> state.database().reclaim());
@@ -354,8 +383,8 @@ public final class Store implements StateMachine, Reader {
   }
 
   /**
-   * The {@link FileCheck} for checkpoints. A damaged file is a {@link #failure} of this store,
-   * which shares it.
+   * The {@link dev.kelvin.store.snapshot.FileCheck} for checkpoints. A damaged file is a {@link
+   * #failure} of this store, which shares it.
    */
   public void verify(Path file) {
     try {

@@ -1,5 +1,11 @@
 package dev.kelvin.store;
 
+import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.Position;
+import dev.kelvin.store.rocks.Meta;
+import dev.kelvin.store.rocks.StoreDirectory;
+import dev.kelvin.store.rocks.StoreException;
+import dev.kelvin.store.snapshot.Checkpoints;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +46,7 @@ public record StoreInspection(
    * Inspects a database and verifies the checksums of all its files.
    *
    * @throws StoreException if the database is damaged
-   * @throws UnknownFormatException if a later version wrote the store
+   * @throws dev.kelvin.store.model.UnknownFormatException if a later version wrote the store
    */
   public static StoreInspection of(Path database) {
     RocksDB.loadLibrary();

@@ -1,9 +1,9 @@
 package dev.kelvin.watch;
 
 import dev.kelvin.proto.mvccpb.KeyValue;
-import dev.kelvin.store.Change;
-import dev.kelvin.store.ChangesRead;
 import dev.kelvin.store.Reader;
+import dev.kelvin.store.model.Change;
+import dev.kelvin.store.model.ChangesRead;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

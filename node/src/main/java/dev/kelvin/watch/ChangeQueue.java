@@ -1,7 +1,7 @@
 package dev.kelvin.watch;
 
 import dev.kelvin.memory.Reservation;
-import dev.kelvin.store.Change;
+import dev.kelvin.store.model.Change;
 import java.util.ArrayDeque;
 import java.util.List;
 

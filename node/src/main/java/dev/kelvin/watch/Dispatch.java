@@ -1,7 +1,7 @@
 package dev.kelvin.watch;
 
-import dev.kelvin.store.Change;
 import dev.kelvin.store.Reader;
+import dev.kelvin.store.model.Change;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

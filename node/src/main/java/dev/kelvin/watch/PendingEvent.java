@@ -2,7 +2,7 @@ package dev.kelvin.watch;
 
 import dev.kelvin.proto.mvccpb.Event;
 import dev.kelvin.proto.mvccpb.KeyValue;
-import dev.kelvin.store.Change;
+import dev.kelvin.store.model.Change;
 import java.util.function.Function;
 
 /**

@@ -1,6 +1,6 @@
 package dev.kelvin.watch;
 
-import dev.kelvin.store.Change;
+import dev.kelvin.store.model.Change;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;

@@ -1,6 +1,6 @@
 package dev.kelvin.watch;
 
-import dev.kelvin.store.Change;
+import dev.kelvin.store.model.Change;
 import java.util.Comparator;
 
 /** One watch of a stream. Guarded by the lock of {@link Watches}. */

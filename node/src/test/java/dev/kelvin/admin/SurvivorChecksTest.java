@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.kelvin.datadir.Identity;
 import dev.kelvin.proto.care.State;
 import dev.kelvin.proto.care.StatusResponse;
-import dev.kelvin.store.Member;
+import dev.kelvin.store.model.Member;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -5,7 +5,7 @@ import static java.util.Comparator.comparingLong;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.lease.LeaseQuery;
 import dev.kelvin.lease.LeaseTimes;
-import dev.kelvin.store.Lease;
+import dev.kelvin.store.model.Lease;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

@@ -4,8 +4,8 @@ import dev.kelvin.auth.Principal;
 import dev.kelvin.raft.Membership;
 import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.replica.Replica;
-import dev.kelvin.store.CommandKind;
-import dev.kelvin.store.Outcome;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.model.Outcome;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -112,7 +112,7 @@ public final class FakeReplica implements Replica {
   }
 
   /** Answers the oldest of what was held back. Returns false if there is nothing. */
-  boolean releaseOldest() {
+  public boolean releaseOldest() {
     var oldest = heldBack.pollFirst();
     if (oldest != null) {
       oldest.run();

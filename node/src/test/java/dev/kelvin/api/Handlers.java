@@ -1,6 +1,9 @@
 package dev.kelvin.api;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.api.call.ReadPool;
+import dev.kelvin.api.call.ResponseLimits;
+import dev.kelvin.api.check.Limits;
 import dev.kelvin.login.Authenticator;
 import dev.kelvin.login.LoginSettings;
 import dev.kelvin.memory.MemoryPlan;

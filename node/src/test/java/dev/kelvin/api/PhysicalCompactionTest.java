@@ -4,11 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.kelvin.api.call.Exchange;
+import dev.kelvin.api.call.ReadPool;
+import dev.kelvin.api.check.Limits;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.proto.etcdserverpb.CompactionRequest;
-import dev.kelvin.store.Outcome;
+import dev.kelvin.store.model.Outcome;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.AfterEach;

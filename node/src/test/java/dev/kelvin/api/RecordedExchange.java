@@ -1,8 +1,9 @@
 package dev.kelvin.api;
 
+import dev.kelvin.api.call.Exchange;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
-import dev.kelvin.store.Outcome;
+import dev.kelvin.store.model.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,27 +13,27 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** An exchange whose executor the test turns by hand, and which remembers its answers. */
-final class RecordedExchange implements Exchange {
+public final class RecordedExchange implements Exchange {
   private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
   private final List<Object> answers = new ArrayList<>();
   private final boolean requiresLeader;
 
   /** Whether the client has canceled the request. */
-  volatile boolean gone;
+  public volatile boolean gone;
 
   /** Who the client says it is. */
-  Caller caller = Caller.NOBODY;
+  public Caller caller = Caller.NOBODY;
 
   /** Bytes of earlier responses that the client has not received. */
-  int unread;
+  public int unread;
 
   /** Gives back the memory of the response; null if it took none. */
-  Runnable whenLeft;
+  public Runnable whenLeft;
 
   /** What has to run if the client cancels the request; null for nothing. */
-  Runnable whenAbandoned;
+  public Runnable whenAbandoned;
 
-  RecordedExchange(boolean requiresLeader) {
+  public RecordedExchange(boolean requiresLeader) {
     this.requiresLeader = requiresLeader;
   }
 
@@ -82,19 +83,19 @@ final class RecordedExchange implements Exchange {
   }
 
   /** Answers given so far. */
-  List<Object> answers() {
+  public List<Object> answers() {
     return answers;
   }
 
   /** Runs what is due on the executor. */
-  void runDue() {
+  public void runDue() {
     for (var task = tasks.poll(); task != null; task = tasks.poll()) {
       task.run();
     }
   }
 
   /** Runs what is due on the executor until there is an answer, and returns it. */
-  Object answer() {
+  public Object answer() {
     while (answers.isEmpty()) {
       try {
         var task = tasks.poll(10, TimeUnit.SECONDS);

@@ -2,6 +2,11 @@ package dev.kelvin.app;
 
 import dev.kelvin.api.FakeNode;
 import dev.kelvin.api.Handlers;
+import dev.kelvin.app.options.OptionParser;
+import dev.kelvin.app.options.OptionSources;
+import dev.kelvin.app.server.Launch;
+import dev.kelvin.app.server.NodeFactory;
+import dev.kelvin.app.server.TlsOfPorts;
 import dev.kelvin.login.Authenticator;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.runtime.Node;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.store.Feed;
-import dev.kelvin.store.FileStoreDirectory;
 import dev.kelvin.store.Store;
-import dev.kelvin.store.StoreConfig;
+import dev.kelvin.store.rocks.FileStoreDirectory;
+import dev.kelvin.store.rocks.StoreConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -10,7 +10,7 @@ import dev.kelvin.auth.Users;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Received;
 import dev.kelvin.membership.NodeState;
-import dev.kelvin.store.Outcome;
+import dev.kelvin.store.model.Outcome;
 import io.quarkus.test.junit.QuarkusTest;
 import jakarta.json.Json;
 import java.io.ByteArrayInputStream;

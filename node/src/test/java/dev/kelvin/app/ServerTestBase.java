@@ -33,14 +33,14 @@ import org.junit.jupiter.api.BeforeEach;
  * The application with its ports open, and clients of these ports. The servers use a {@link
  * FakeNode}. All subclasses in a JVM share one start of the application.
  */
-abstract class ServerTestBase {
+public abstract class ServerTestBase {
   private final HttpClient http;
   @Inject Node node;
   FakeNode fake;
-  ManagedChannel channel;
+  public ManagedChannel channel;
 
   /** The HTTP client asks for HTTP/2. */
-  ServerTestBase() {
+  public ServerTestBase() {
     this(HttpClient.Version.HTTP_2);
   }
 
@@ -102,11 +102,11 @@ abstract class ServerTestBase {
     return http.send(request.build(), BodyHandlers.ofByteArray());
   }
 
-  HttpResponse<byte[]> send(String method, String path, String... headers) throws Exception {
+  public HttpResponse<byte[]> send(String method, String path, String... headers) throws Exception {
     return send(method, path, BodyPublishers.noBody(), headers);
   }
 
-  static String text(HttpResponse<byte[]> response) {
+  public static String text(HttpResponse<byte[]> response) {
     return new String(response.body(), StandardCharsets.UTF_8);
   }
 }

@@ -2,7 +2,7 @@ package dev.kelvin.group;
 
 import dev.kelvin.lease.Lessor;
 import dev.kelvin.replica.ReplicaMeter;
-import dev.kelvin.store.StoreMeter;
+import dev.kelvin.store.model.StoreMeter;
 
 /** A member that has done nothing yet, for tests of the servers. */
 public final class IdleMember {

@@ -3,9 +3,9 @@ package dev.kelvin.lease;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kelvin.store.CommandKind;
 import dev.kelvin.store.Feed;
-import dev.kelvin.store.PutWithTtl;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.command.PutWithTtl;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.kelvin.lease.LeaseQuery.Times;
 import dev.kelvin.replica.Replica;
-import dev.kelvin.store.CommandKind;
-import dev.kelvin.store.Lease;
-import dev.kelvin.store.LeaseCommand;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.command.LeaseCommand;
+import dev.kelvin.store.model.Lease;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

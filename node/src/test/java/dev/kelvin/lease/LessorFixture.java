@@ -8,13 +8,13 @@ import dev.kelvin.raft.Membership;
 import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.replica.Replica;
 import dev.kelvin.sim.SimStoreDirectory;
-import dev.kelvin.store.CommandCodec;
-import dev.kelvin.store.CommandKind;
 import dev.kelvin.store.Feed;
-import dev.kelvin.store.Outcome;
-import dev.kelvin.store.StateMachine;
 import dev.kelvin.store.Store;
-import dev.kelvin.store.StoreConfig;
+import dev.kelvin.store.command.CommandCodec;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.model.StateMachine;
+import dev.kelvin.store.rocks.StoreConfig;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -137,7 +137,7 @@ abstract class LessorFixture {
           }
 
           @Override
-          public void membership(long at, dev.kelvin.store.ClusterState cluster) {}
+          public void membership(long at, dev.kelvin.store.model.ClusterState cluster) {}
         });
   }
 

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.lease.LeaseQuery.Times;
 import dev.kelvin.replica.Replica;
-import dev.kelvin.store.CommandKind;
 import dev.kelvin.store.Feed;
-import dev.kelvin.store.Lease;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.model.Lease;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

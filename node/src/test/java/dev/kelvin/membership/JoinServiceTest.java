@@ -8,7 +8,7 @@ import dev.kelvin.auth.Users;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.peer.JoinRequest;
 import dev.kelvin.proto.peer.JoinResponse;
-import dev.kelvin.store.Outcome;
+import dev.kelvin.store.model.Outcome;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.datadir.Identity;
 import dev.kelvin.peer.PeerIdentity;
-import dev.kelvin.store.ClusterState;
+import dev.kelvin.store.model.ClusterState;
 import io.grpc.Status;
 import java.util.List;
 import java.util.Set;

@@ -3,8 +3,8 @@ package dev.kelvin.membership;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import dev.kelvin.store.ClusterState;
-import dev.kelvin.store.Member;
+import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.Member;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;

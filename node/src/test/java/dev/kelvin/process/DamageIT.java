@@ -12,7 +12,7 @@ import dev.kelvin.proto.care.RemoveRequest;
 import dev.kelvin.proto.care.SetAsideRequest;
 import dev.kelvin.proto.care.State;
 import dev.kelvin.proto.care.StatusRequest;
-import dev.kelvin.store.FileStoreDirectory;
+import dev.kelvin.store.rocks.FileStoreDirectory;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -18,7 +18,7 @@ import dev.kelvin.proto.etcdserverpb.WatchCreateRequest;
 import dev.kelvin.proto.etcdserverpb.WatchGrpc;
 import dev.kelvin.proto.etcdserverpb.WatchRequest;
 import dev.kelvin.store.Feed;
-import dev.kelvin.store.Lease;
+import dev.kelvin.store.model.Lease;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;

@@ -9,11 +9,11 @@ import dev.kelvin.raft.EntryKind;
 import dev.kelvin.raft.HardState;
 import dev.kelvin.raft.Message.AppendRequest;
 import dev.kelvin.raft.Message.Heartbeat;
-import dev.kelvin.store.CommandCodec;
-import dev.kelvin.store.CommandKind;
-import dev.kelvin.store.Member;
-import dev.kelvin.store.MemberChange;
-import dev.kelvin.store.MemberChangeCodec;
+import dev.kelvin.store.command.CommandCodec;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.command.MemberChangeCodec;
+import dev.kelvin.store.model.Member;
+import dev.kelvin.store.model.MemberChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

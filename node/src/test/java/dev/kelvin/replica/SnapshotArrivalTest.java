@@ -9,9 +9,9 @@ import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntryKind;
 import dev.kelvin.raft.Message.InstallSnapshot;
 import dev.kelvin.sim.SimStoreDirectory;
-import dev.kelvin.store.StateMachine;
 import dev.kelvin.store.Store;
-import dev.kelvin.store.StoreConfig;
+import dev.kelvin.store.model.StateMachine;
+import dev.kelvin.store.rocks.StoreConfig;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,8 +2,8 @@ package dev.kelvin.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.kelvin.store.CommandKind;
-import dev.kelvin.store.Outcome;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.model.Outcome;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;

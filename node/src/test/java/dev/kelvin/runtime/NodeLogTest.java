@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kelvin.raft.RaftStatus.Role;
 import dev.kelvin.replica.ReplicaEvents;
-import dev.kelvin.store.ClusterState;
+import dev.kelvin.store.model.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.logging.Level;

@@ -3,9 +3,9 @@ package dev.kelvin.sim;
 import dev.kelvin.proto.etcdserverpb.AlarmRequest;
 import dev.kelvin.proto.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.kelvin.replica.Replica;
-import dev.kelvin.store.Alarm;
-import dev.kelvin.store.CommandKind;
-import dev.kelvin.store.Outcome;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.model.Alarm;
+import dev.kelvin.store.model.Outcome;
 import java.util.random.RandomGenerator;
 
 /** Raises and disarms NOSPACE of a few members through any node, again and again. */

@@ -6,7 +6,7 @@ import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.Message.AppendRequest;
 import dev.kelvin.raft.Message.AppendResponse;
-import dev.kelvin.store.StateMachine;
+import dev.kelvin.store.model.StateMachine;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

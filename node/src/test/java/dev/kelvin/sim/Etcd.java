@@ -9,8 +9,8 @@ import dev.kelvin.checker.Refusal;
 import dev.kelvin.checker.Request;
 import dev.kelvin.checker.client.Messages;
 import dev.kelvin.error.ApiError;
-import dev.kelvin.store.CommandKind;
-import dev.kelvin.store.Outcome;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.model.Outcome;
 
 /** Between the checker's plain records and what replicas take and give. */
 final class Etcd {

@@ -4,7 +4,7 @@ import dev.kelvin.checker.Violation;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntryKind;
 import dev.kelvin.raft.SnapshotMeta;
-import dev.kelvin.store.ClusterState;
+import dev.kelvin.store.model.ClusterState;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;

@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.store.Cursors;
-import dev.kelvin.store.Outcome;
+import dev.kelvin.store.model.Outcome;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,11 +1,11 @@
 package dev.kelvin.sim;
 
 import dev.kelvin.replica.Replica;
-import dev.kelvin.store.CommandKind;
-import dev.kelvin.store.Member;
-import dev.kelvin.store.MemberChange;
-import dev.kelvin.store.MemberChangeCodec;
-import dev.kelvin.store.Outcome;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.command.MemberChangeCodec;
+import dev.kelvin.store.model.Member;
+import dev.kelvin.store.model.MemberChange;
+import dev.kelvin.store.model.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;

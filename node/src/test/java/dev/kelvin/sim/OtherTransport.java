@@ -3,8 +3,8 @@ package dev.kelvin.sim;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.Message.InstallSnapshot;
-import dev.kelvin.store.ClusterState;
-import dev.kelvin.store.StateMachine.Snapshot;
+import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.StateMachine.Snapshot;
 import java.util.function.UnaryOperator;
 
 /** A transport that sends something else instead. */

@@ -1,9 +1,9 @@
 package dev.kelvin.sim;
 
 import dev.kelvin.raft.Entry;
-import dev.kelvin.store.ClusterState;
-import dev.kelvin.store.Position;
-import dev.kelvin.store.StateMachine;
+import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.Position;
+import dev.kelvin.store.model.StateMachine;
 import java.util.List;
 
 /**

@@ -5,8 +5,8 @@ import dev.kelvin.log.DurableLog;
 import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.replica.Replica;
-import dev.kelvin.store.Position;
-import dev.kelvin.store.StateMachine;
+import dev.kelvin.store.model.Position;
+import dev.kelvin.store.model.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -8,10 +8,10 @@ import dev.kelvin.checker.Violation;
 import dev.kelvin.peer.MessageCodec;
 import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.replica.Replica;
-import dev.kelvin.store.CommandCodec;
-import dev.kelvin.store.CommandKind;
 import dev.kelvin.store.Store;
-import dev.kelvin.store.UnknownFormatException;
+import dev.kelvin.store.command.CommandCodec;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.model.UnknownFormatException;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 

@@ -1,6 +1,6 @@
 package dev.kelvin.sim;
 
-import dev.kelvin.store.StoreDirectory;
+import dev.kelvin.store.rocks.StoreDirectory;
 import org.rocksdb.Env;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -9,8 +9,8 @@ import org.rocksdb.RocksMemEnv;
 
 /**
  * A store's disk in memory. All share one file system, so that a snapshot's files can be handed
- * over by path. With {@link dev.kelvin.store.StoreConfig#simulated} closing the store is a power
- * loss; the next store opened here finds what had been flushed.
+ * over by path. With {@link dev.kelvin.store.rocks.StoreConfig#simulated} closing the store is a
+ * power loss; the next store opened here finds what had been flushed.
  */
 public final class SimStoreDirectory implements StoreDirectory {
   private static final Env ENV = environment();

@@ -5,8 +5,8 @@ import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.Message.InstallSnapshot;
 import dev.kelvin.raft.Message.VoteResponse;
-import dev.kelvin.store.ClusterState;
-import dev.kelvin.store.StateMachine.Snapshot;
+import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.StateMachine.Snapshot;
 import java.util.List;
 
 /** A node's transport: real frames on the simulated network, snapshots copied after a while. */

@@ -6,7 +6,7 @@ import dev.kelvin.checker.Operation;
 import dev.kelvin.checker.Request;
 import dev.kelvin.checker.Violation;
 import dev.kelvin.proto.etcdserverpb.HashKVRequest;
-import dev.kelvin.store.CommandCodec;
+import dev.kelvin.store.command.CommandCodec;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.kelvin.sim;
 
-import dev.kelvin.store.CommandCodec;
 import dev.kelvin.store.Store;
-import dev.kelvin.store.StoreConfig;
-import dev.kelvin.store.StoreDirectory;
+import dev.kelvin.store.command.CommandCodec;
+import dev.kelvin.store.rocks.StoreConfig;
+import dev.kelvin.store.rocks.StoreDirectory;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

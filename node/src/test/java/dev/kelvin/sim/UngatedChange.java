@@ -5,9 +5,9 @@ import dev.kelvin.peer.PeerMessage.Forward;
 import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntryKind;
-import dev.kelvin.store.CommandCodec;
-import dev.kelvin.store.CommandKind;
-import dev.kelvin.store.StateMachine;
+import dev.kelvin.store.command.CommandCodec;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.model.StateMachine;
 import java.util.List;
 
 /**

@@ -6,13 +6,13 @@ import dev.kelvin.log.LogConfig;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntryKind;
 import dev.kelvin.raft.HardState;
-import dev.kelvin.store.CommandCodec;
-import dev.kelvin.store.CommandKind;
-import dev.kelvin.store.Member;
-import dev.kelvin.store.MemberChange;
-import dev.kelvin.store.MemberChangeCodec;
-import dev.kelvin.store.StateMachine;
 import dev.kelvin.store.Store;
+import dev.kelvin.store.command.CommandCodec;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.command.MemberChangeCodec;
+import dev.kelvin.store.model.Member;
+import dev.kelvin.store.model.MemberChange;
+import dev.kelvin.store.model.StateMachine;
 import java.util.List;
 
 /** What one member keeps over its lives: the log's disk and the store's directory. */

@@ -7,7 +7,7 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.mvccpb.Event;
 import dev.kelvin.store.Cursors;
-import dev.kelvin.store.Outcome;
+import dev.kelvin.store.model.Outcome;
 import dev.kelvin.watch.WatchLimits;
 import dev.kelvin.watch.WatchRequest;
 import dev.kelvin.watch.WatchSink;

@@ -2,9 +2,9 @@ package dev.kelvin.sim;
 
 import dev.kelvin.checker.Violation;
 import dev.kelvin.raft.Entry;
-import dev.kelvin.store.ClusterState;
-import dev.kelvin.store.Outcome;
-import dev.kelvin.store.StateMachine;
+import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.model.StateMachine;
 import java.util.List;
 
 /** Watches what a replica does to its state machine, and changes nothing. */

@@ -1,8 +1,8 @@
 package dev.kelvin.sim;
 
 import dev.kelvin.checker.Violation;
-import dev.kelvin.store.ClusterState;
-import dev.kelvin.store.Member;
+import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;

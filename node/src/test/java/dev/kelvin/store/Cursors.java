@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
+import dev.kelvin.store.model.Effort;
+import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.model.RangeCursor;
 
 /** Reads ranges to their ends, as the servers do. */
 public final class Cursors {

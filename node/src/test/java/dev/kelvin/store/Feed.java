@@ -15,6 +15,14 @@ import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.users.AuthCommand;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntryKind;
+import dev.kelvin.store.command.CommandCodec;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.command.LeaseCommand;
+import dev.kelvin.store.command.MemberChangeCodec;
+import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.MemberChange;
+import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.model.StateMachine;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,12 +31,12 @@ import java.util.Map;
 /** Feeds commands to a store as the replica would, and hears what it answers. */
 public final class Feed implements StateMachine.Listener {
   /** Of all entries. */
-  static final long TERM = 1;
+  public static final long TERM = 1;
 
   private static final long INCARNATION = 77;
 
-  final Store store;
-  final Map<Long, Outcome> outcomes = new HashMap<>();
+  public final Store store;
+  public final Map<Long, Outcome> outcomes = new HashMap<>();
   final List<ClusterState> memberships = new ArrayList<>();
   private final List<Entry> pending = new ArrayList<>();
 
@@ -74,7 +82,7 @@ public final class Feed implements StateMachine.Listener {
     return CompactionRequest.newBuilder().setRevision(revision).build();
   }
 
-  long add(CommandKind kind, byte[] payload) {
+  public long add(CommandKind kind, byte[] payload) {
     index++;
     var entryKind =
         kind == CommandKind.MEMBER && MemberChangeCodec.decode(payload).changesMembership()
@@ -133,19 +141,19 @@ public final class Feed implements StateMachine.Listener {
     return outcomes.get(request1);
   }
 
-  Outcome run(LeaseCommand command) {
+  public Outcome run(LeaseCommand command) {
     long request = add(command);
     apply();
     return outcomes.get(request);
   }
 
-  Outcome run(MemberChange change) {
+  public Outcome run(MemberChange change) {
     long request = add(CommandKind.MEMBER, MemberChangeCodec.encode(change));
     apply();
     return outcomes.get(request);
   }
 
-  RangeResponse read(RangeRequest request) {
+  public RangeResponse read(RangeRequest request) {
     return (RangeResponse) ((Outcome.Done) Cursors.range(store, request)).response();
   }
 

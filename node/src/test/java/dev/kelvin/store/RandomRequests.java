@@ -11,6 +11,7 @@ import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import dev.kelvin.store.command.LeaseCommand;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
@@ -101,7 +102,7 @@ public final class RandomRequests {
         .build();
   }
 
-  RangeRequest range(long revision) {
+  public RangeRequest range(long revision) {
     var request =
         RangeRequest.newBuilder()
             .setKey(key())

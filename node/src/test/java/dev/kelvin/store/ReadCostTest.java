@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.sim.SimStoreDirectory;
+import dev.kelvin.store.rocks.StoreConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;

@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.sim.SimStoreDirectory;
+import dev.kelvin.store.rocks.FileStoreDirectory;
+import dev.kelvin.store.rocks.StoreConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import dev.kelvin.proto.mvccpb.Event;
 import dev.kelvin.sim.SimStoreDirectory;
 import dev.kelvin.store.Feed;
 import dev.kelvin.store.Store;
-import dev.kelvin.store.StoreConfig;
+import dev.kelvin.store.rocks.StoreConfig;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -6,7 +6,7 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
-import dev.kelvin.store.Outcome;
+import dev.kelvin.store.model.Outcome;
 import io.netty.buffer.ByteBuf;
 
 /**

@@ -12,7 +12,7 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.runtime.Node;
-import dev.kelvin.store.Outcome;
+import dev.kelvin.store.model.Outcome;
 import java.util.Base64;
 import java.util.Optional;
 

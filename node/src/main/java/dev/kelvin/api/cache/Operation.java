@@ -1,7 +1,7 @@
 package dev.kelvin.api.cache;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.api.Exchange;
+import dev.kelvin.api.call.Exchange;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
 import dev.kelvin.memory.Reservation;

@@ -1,6 +1,18 @@
 package dev.kelvin.api.etcd;
 
-import dev.kelvin.api.Limits;
+import dev.kelvin.api.check.Limits;
+import dev.kelvin.api.etcd.service.AuthService;
+import dev.kelvin.api.etcd.service.HealthService;
+import dev.kelvin.api.etcd.service.KeyValueService;
+import dev.kelvin.api.etcd.service.KvService;
+import dev.kelvin.api.etcd.service.LeaseService;
+import dev.kelvin.api.etcd.service.ServiceContext;
+import dev.kelvin.api.etcd.service.WatchService;
+import dev.kelvin.api.etcd.wire.Call;
+import dev.kelvin.api.etcd.wire.CallMeters;
+import dev.kelvin.api.etcd.wire.ClientErrorLog;
+import dev.kelvin.api.etcd.wire.DirectCalls;
+import dev.kelvin.api.etcd.wire.UploadMemory;
 import dev.kelvin.memory.Pool;
 import dev.kelvin.proto.etcdserverpb.AuthGrpc;
 import dev.kelvin.proto.etcdserverpb.KVGrpc;
@@ -99,7 +111,7 @@ public final class EtcdServer implements AutoCloseable {
    * @param builder has the first address
    * @param beans the services that this class does not create
    */
-  Server build(NettyServerBuilder builder, List<ServerServiceDefinition> beans) {
+  public Server build(NettyServerBuilder builder, List<ServerServiceDefinition> beans) {
     limited(builder)
         .channelFactory(() -> new BoundedServerChannel(MAX_CONNECTIONS, FileDescriptors::take))
         // etcd's values: clients may ping every 5 s, and only during a call. The server pings

@@ -1,7 +1,7 @@
 package dev.kelvin.api.rest;
 
-import dev.kelvin.api.InnerExchange;
 import dev.kelvin.api.RequestHandler;
+import dev.kelvin.api.call.InnerExchange;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Authenticator;
 import dev.kelvin.login.Caller;

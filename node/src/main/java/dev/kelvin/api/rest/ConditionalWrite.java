@@ -1,15 +1,15 @@
 package dev.kelvin.api.rest;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.api.Exchange;
-import dev.kelvin.api.InnerExchange;
 import dev.kelvin.api.RequestHandler;
+import dev.kelvin.api.call.Exchange;
+import dev.kelvin.api.call.InnerExchange;
 import dev.kelvin.proto.etcdserverpb.Compare;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.etcdserverpb.TxnResponse;
-import dev.kelvin.store.Outcome;
+import dev.kelvin.store.model.Outcome;
 import java.util.List;
 
 /**

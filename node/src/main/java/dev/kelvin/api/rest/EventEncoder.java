@@ -2,7 +2,7 @@ package dev.kelvin.api.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.kelvin.api.RecentEncodings;
+import dev.kelvin.api.call.RecentEncodings;
 import dev.kelvin.proto.mvccpb.Event;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonObjectBuilder;

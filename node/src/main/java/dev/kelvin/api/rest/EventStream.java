@@ -1,6 +1,6 @@
 package dev.kelvin.api.rest;
 
-import dev.kelvin.api.OutboundQueue;
+import dev.kelvin.api.call.OutboundQueue;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.mvccpb.Event;
 import dev.kelvin.watch.WatchSink;

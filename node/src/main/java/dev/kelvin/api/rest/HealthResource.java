@@ -1,8 +1,8 @@
 package dev.kelvin.api.rest;
 
 import dev.kelvin.api.Health;
-import dev.kelvin.api.InnerExchange;
 import dev.kelvin.api.RequestHandler;
+import dev.kelvin.api.call.InnerExchange;
 import dev.kelvin.login.Caller;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.runtime.Node;

@@ -1,9 +1,9 @@
 package dev.kelvin.api.rest;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.api.Exchange;
 import dev.kelvin.api.RequestHandler;
 import dev.kelvin.api.TtlWrites;
+import dev.kelvin.api.call.Exchange;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
@@ -11,7 +11,7 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnResponse;
-import dev.kelvin.store.Outcome;
+import dev.kelvin.store.model.Outcome;
 import io.smallrye.common.annotation.NonBlocking;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.http.HttpServerRequest;

@@ -1,6 +1,6 @@
 package dev.kelvin.api.rest;
 
-import dev.kelvin.api.Limits;
+import dev.kelvin.api.check.Limits;
 import dev.kelvin.error.ApiError;
 import io.quarkus.vertx.http.runtime.filters.Filters;
 import io.vertx.ext.web.RoutingContext;

@@ -1,11 +1,11 @@
 package dev.kelvin.api.rest;
 
-import dev.kelvin.api.Exchange;
 import dev.kelvin.api.RequestHandler;
+import dev.kelvin.api.call.Exchange;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
-import dev.kelvin.store.Outcome;
+import dev.kelvin.store.model.Outcome;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.http.HttpServerRequest;
 import jakarta.ws.rs.core.Response;

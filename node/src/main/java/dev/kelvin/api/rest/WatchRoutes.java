@@ -1,8 +1,8 @@
 package dev.kelvin.api.rest;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.api.InnerExchange;
 import dev.kelvin.api.RequestHandler;
+import dev.kelvin.api.call.InnerExchange;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;

@@ -13,8 +13,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.api.FakeNode;
 import dev.kelvin.api.Handlers;
-import dev.kelvin.api.Limits;
-import dev.kelvin.api.ReadPool;
+import dev.kelvin.api.call.ReadPool;
+import dev.kelvin.api.check.Limits;
 import dev.kelvin.login.Caller;
 import dev.kelvin.transport.PortTls;
 import java.io.IOException;

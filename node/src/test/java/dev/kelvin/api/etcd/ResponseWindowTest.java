@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.api.etcd.wire.DirectCallsFixture;
+import dev.kelvin.api.etcd.wire.FrameClient;
 import dev.kelvin.proto.etcdserverpb.KVGrpc;
 import dev.kelvin.proto.etcdserverpb.PutResponse;
 import dev.kelvin.proto.mvccpb.KeyValue;
-import dev.kelvin.store.Outcome;
+import dev.kelvin.store.model.Outcome;
 import io.grpc.ConnectivityState;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.kelvin.api.FakeNode;
 import dev.kelvin.api.Handlers;
-import dev.kelvin.api.Limits;
-import dev.kelvin.api.ReadPool;
+import dev.kelvin.api.call.ReadPool;
+import dev.kelvin.api.check.Limits;
 import dev.kelvin.auth.AuthState;
 import dev.kelvin.auth.Users;
 import dev.kelvin.error.ApiError;

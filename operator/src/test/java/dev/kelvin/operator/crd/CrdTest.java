@@ -218,7 +218,8 @@ class CrdTest {
   @Test
   void everyNodeSettingIsAnOptionOfTheNode() throws IOException {
     var source =
-        Files.readString(Path.of("..", "node/src/main/java/dev/kelvin/app/ServerOption.java"));
+        Files.readString(
+            Path.of("..", "node/src/main/java/dev/kelvin/app/options/ServerOption.java"));
     var options =
         Pattern.compile("[A-Z_]+\\(\\s*\"([a-z-]+)\"")
             .matcher(source)

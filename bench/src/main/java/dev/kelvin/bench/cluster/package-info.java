@@ -1,0 +1,2 @@
+/** The processes that are measured. */
+package dev.kelvin.bench.cluster;

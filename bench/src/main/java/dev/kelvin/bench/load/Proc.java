@@ -1,0 +1,81 @@
+package dev.kelvin.bench.load;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Reads the CPU time and the resident memory of processes from Linux's {@code /proc}. */
+public final class Proc {
+  /** The length of a clock tick. USER_HZ is 100 on every architecture on which Linux runs Java. */
+  private static final long NANOS_PER_TICK = 10_000_000;
+
+  private Proc() {}
+
+  /** The CPU time of all {@code pids} together, in user and kernel mode, in nanoseconds. */
+  public static long cpuNanos(List<Long> pids) {
+    return pids.stream().mapToLong(pid -> cpuNanos(read(pid, "stat"))).sum();
+  }
+
+  /** Resident memory in bytes, one number per pid. */
+  public static List<Long> residentBytes(List<Long> pids) {
+    return pids.stream().map(pid -> residentBytes(read(pid, "status"))).toList();
+  }
+
+  /**
+   * Resident memory without the pages of mapped files, in bytes, one number per pid. Processes on
+   * one machine share those pages.
+   */
+  public static List<Long> anonymousBytes(List<Long> pids) {
+    return pids.stream().map(pid -> bytes(read(pid, "status"), "RssAnon:")).toList();
+  }
+
+  /**
+   * Parses the CPU time in a {@code stat} line, which is in fields 14 and 15. It counts the fields
+   * after the name of the process, because the name can contain spaces.
+   */
+  static long cpuNanos(String stat) {
+    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).trim().split("\\s+");
+    return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * NANOS_PER_TICK;
+  }
+
+  /** The highest resident memory since {@link #resetPeaks}, in bytes, one number per pid. */
+  public static List<Long> peakBytes(List<Long> pids) {
+    return pids.stream().map(pid -> bytes(read(pid, "status"), "VmHWM:")).toList();
+  }
+
+  public static void resetPeaks(List<Long> pids) {
+    for (long pid : pids) {
+      try {
+        Files.writeString(Path.of("/proc", Long.toString(pid), "clear_refs"), "5");
+      } catch (IOException e) {
+        throw new IllegalStateException("process " + pid + " is not there to be measured", e);
+      }
+    }
+  }
+
+  /**
+   * Parses {@code VmRSS} in a {@code status} file. The result is 0 for a process without memory of
+   * its own.
+   */
+  static long residentBytes(String status) {
+    return bytes(status, "VmRSS:");
+  }
+
+  private static long bytes(String status, String field) {
+    return status
+        .lines()
+        .filter(line -> line.startsWith(field))
+        .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024)
+        .findFirst()
+        .orElse(0);
+  }
+
+  private static String read(long pid, String file) {
+    try {
+      return Files.readString(Path.of("/proc", Long.toString(pid), file));
+    } catch (IOException e) {
+      throw new IllegalStateException("process " + pid + " is not there to be measured", e);
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** Clients that make load, and measure it. */
+package dev.kelvin.bench.load;

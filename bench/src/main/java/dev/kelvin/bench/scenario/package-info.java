@@ -1,0 +1,2 @@
+/** What the comparison with etcd measures. */
+package dev.kelvin.bench.scenario;

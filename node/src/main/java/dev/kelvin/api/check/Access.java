@@ -1,0 +1,74 @@
+package dev.kelvin.api.check;
+
+import com.google.protobuf.MessageLite;
+import dev.kelvin.auth.AuthState;
+import dev.kelvin.auth.Principal;
+import dev.kelvin.auth.RequestRights;
+import dev.kelvin.error.ApiError;
+import dev.kelvin.login.Authenticator;
+import dev.kelvin.login.Caller;
+import dev.kelvin.runtime.Node;
+
+/**
+ * Decides what clients may do, as far as this node knows it now: it may not have applied the latest
+ * change yet. Thread-safe.
+ */
+public final class Access {
+  private final Node node;
+  private final Authenticator authenticator;
+
+  public Access(Node node, Authenticator authenticator) {
+    this.node = node;
+    this.authenticator = authenticator;
+  }
+
+  /** Returns all users and roles. */
+  public AuthState state() {
+    var member = node.member();
+    return member.isEmpty() ? AuthState.NONE : member.get().reader().auth();
+  }
+
+  /** Whether authentication is on. While it is off, everybody may do everything. */
+  public boolean isOn() {
+    return state().enabled();
+  }
+
+  /** Tells who clients are. */
+  public Authenticator authenticator() {
+    return authenticator;
+  }
+
+  /**
+   * Returns the client of a stream. If its token is valid now, it stays the same user until the
+   * stream ends, the user's password changes or authentication is switched off, even if the token
+   * does not live as long. A token for users that this node has not applied yet stays a token: the
+   * password that the node knows may be an earlier one.
+   */
+  public Caller ofStream(Caller caller) {
+    if (!(caller instanceof Caller.Token)) {
+      return caller;
+    }
+    var rights = rights(caller);
+    var client = rights.client();
+    var user =
+        client.revision() == rights.state().revision() ? rights.state().user(client.user()) : null;
+    return user == null
+        ? caller
+        : new Caller.LoggedIn(user.getName(), user.getPasswordHash(), client.revision());
+  }
+
+  /** Returns the refusal of a request; null if the client may make it. */
+  public ApiError refusal(MessageLite request, Caller caller) {
+    return isOn() ? rights(caller).request(request) : null;
+  }
+
+  /**
+   * Returns what a client may do. This does not consider which keys a lease has: the store does,
+   * when it applies a request.
+   */
+  public RequestRights rights(Caller caller) {
+    var state = state();
+    var client = state.enabled() ? authenticator.identify(caller, state) : Principal.NOBODY;
+    return new RequestRights(state, client, (_, _) -> true);
+  }
+}

@@ -1,0 +1,41 @@
+package dev.kelvin.api.check;
+
+import dev.kelvin.error.ApiError;
+import dev.kelvin.memory.MemoryPlan;
+import dev.kelvin.memory.MemoryPool;
+import dev.kelvin.memory.Pool;
+import dev.kelvin.store.Reader;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.model.Lease;
+
+/**
+ * Refuses new leases before they fill the heap. Those that are on their way through the log do not
+ * count. Any thread.
+ */
+public final class LeaseQuota {
+  private final MemoryPool pool;
+
+  public LeaseQuota(MemoryPlan memory) {
+    pool = memory.pool(Pool.LEASES);
+  }
+
+  /** Returns how many leases fit beside what the other pools hold now. */
+  public long maxLeases() {
+    return (pool.limitBytes() + pool.reserveBytes()) / Lease.HEAP_BYTES;
+  }
+
+  /** Returns the error if a command would add a lease for which there is no room; or null. */
+  public ApiError refusal(CommandKind kind, Reader reader) {
+    if (kind != CommandKind.LEASE_GRANT && kind != CommandKind.TIMED_PUT) {
+      return null;
+    }
+    long maxLeases = maxLeases();
+    // A full cache must not keep out the sessions of locks and elections.
+    long most = kind == CommandKind.TIMED_PUT ? maxLeases - maxLeases / 10 : maxLeases;
+    if (reader.leaseCount() < most) {
+      return null;
+    }
+    pool.refused();
+    return ApiError.TOO_MANY_LEASES;
+  }
+}

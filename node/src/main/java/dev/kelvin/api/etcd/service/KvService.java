@@ -1,0 +1,80 @@
+package dev.kelvin.api.etcd.service;
+
+import static dev.kelvin.api.etcd.wire.RequestParser.parse;
+import static dev.kelvin.api.etcd.wire.RequestParser.parseWrite;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.kelvin.api.RequestHandler;
+import dev.kelvin.api.call.Exchange;
+import dev.kelvin.api.check.LargeTransactions;
+import dev.kelvin.api.etcd.stream.OpenStreams;
+import dev.kelvin.api.etcd.stream.RangeStreamCall;
+import dev.kelvin.api.etcd.stream.ServerStreamCall;
+import dev.kelvin.api.etcd.wire.Call;
+import dev.kelvin.api.etcd.wire.EventLoops;
+import dev.kelvin.api.etcd.wire.ResponseEncoder;
+import dev.kelvin.proto.etcdserverpb.CompactionRequest;
+import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kelvin.proto.etcdserverpb.KVGrpc;
+import dev.kelvin.proto.etcdserverpb.PutRequest;
+import dev.kelvin.proto.etcdserverpb.RangeRequest;
+import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import java.util.Map;
+
+/**
+ * The service {@code etcdserverpb.KV}. A write is parsed completely before it is proposed, because
+ * every member must be able to parse what is in the log.
+ */
+public final class KvService {
+  private static final String TXN = KVGrpc.getTxnMethod().getFullMethodName();
+
+  private final RequestHandler requests;
+  private final LargeTransactions transactions;
+  private final ResponseEncoder answers;
+  private final EventLoops eventLoops;
+  private final OpenStreams open;
+
+  public KvService(
+      RequestHandler requests, ResponseEncoder answers, EventLoops eventLoops, OpenStreams open) {
+    this.requests = requests;
+    transactions = new LargeTransactions(requests.limits(), requests.memory());
+    this.answers = answers;
+    this.eventLoops = eventLoops;
+    this.open = open;
+  }
+
+  public Map<String, Call.Method> methods() {
+    return Map.of(
+        "Range",
+        (in, call) -> requests.range(parse(RangeRequest.parser(), in), call),
+        "Put",
+        (in, call) -> parseWrite(PutRequest.parser(), in, call, requests::put),
+        "DeleteRange",
+        (in, call) -> parseWrite(DeleteRangeRequest.parser(), in, call, requests::delete),
+        "Txn",
+        (in, call) -> transactions.admit(in, call, held -> Call.handle(this::txn, TXN, in, held)),
+        "Compact",
+        (in, call) -> parseWrite(CompactionRequest.parser(), in, call, requests::compact));
+  }
+
+  private void txn(byte[] request, Exchange exchange) throws InvalidProtocolBufferException {
+    parseWrite(TxnRequest.parser(), request, exchange, requests::txn);
+  }
+
+  public Map<String, ServerCallHandler<byte[], byte[]>> streams() {
+    return Map.of("RangeStream", this::rangeStream);
+  }
+
+  private ServerCall.Listener<byte[]> rangeStream(
+      ServerCall<byte[], byte[]> call, Metadata headers) {
+    return ServerStreamCall.open(
+        call,
+        headers,
+        needsLeader -> requests.admit(needsLeader, false),
+        open,
+        () -> new RangeStreamCall(call, eventLoops.current(), requests, answers, open));
+  }
+}

@@ -1,0 +1,68 @@
+package dev.kelvin.api.etcd.service;
+
+import dev.kelvin.api.LeaseRequests;
+import dev.kelvin.api.RequestHandler;
+import dev.kelvin.api.etcd.stream.OpenStreams;
+import dev.kelvin.api.etcd.stream.StreamSettings;
+import dev.kelvin.api.etcd.wire.Call;
+import dev.kelvin.api.etcd.wire.EventLoops;
+import dev.kelvin.api.etcd.wire.RawService;
+import dev.kelvin.api.etcd.wire.ResponseEncoder;
+import dev.kelvin.api.lock.LockWaiters;
+import dev.kelvin.runtime.Node;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What the services of the client port share: its threads, the checks of requests, and the calls
+ * that a stop has to end. {@link dev.kelvin.api.etcd.EtcdServer} stops the threads.
+ */
+@NullMarked
+public final class ServiceContext {
+  public final Node node;
+  public final RequestHandler requests;
+  public final StreamSettings streams;
+
+  /** Accepts connections, and runs the timers. */
+  public final EventLoopGroup acceptor =
+      new NioEventLoopGroup(1, new DefaultThreadFactory("client-accept", true));
+
+  public final EventLoopGroup workers;
+  public final EventLoops eventLoops;
+  public final ResponseEncoder answers;
+  public final OpenStreams openStreams;
+  public final LeaseRequests leases;
+  public final LockWaiters lockWaiters;
+
+  public ServiceContext(
+      Node node, RequestHandler requests, StreamSettings streams, int eventLoopCount) {
+    this.node = node;
+    this.requests = requests;
+    this.streams = streams;
+    workers = new NioEventLoopGroup(eventLoopCount, new DefaultThreadFactory("client", true));
+    // Netty starts a thread at its first use. If that failed, the node would seem to be ready.
+    for (var group : List.of(acceptor, workers)) {
+      group.forEach(loop -> loop.execute(() -> {}));
+    }
+    eventLoops = new EventLoops(workers);
+    answers = new ResponseEncoder(node);
+    openStreams = new OpenStreams(node, streams.electionTimeout(), acceptor);
+    leases = new LeaseRequests(node, requests, streams.electionTimeout());
+    lockWaiters = new LockWaiters(node, requests, leases, answers::header);
+  }
+
+  /** Binds the handlers of a service, as {@link RawService} describes it. */
+  public ServerServiceDefinition bind(
+      ServiceDescriptor service,
+      Map<String, Call.Method> unary,
+      Map<String, ServerCallHandler<byte[], byte[]>> streaming) {
+    return RawService.bind(service, unary, streaming, answers, eventLoops);
+  }
+}

@@ -1,0 +1,139 @@
+package dev.kelvin.api.etcd.wire;
+
+import dev.kelvin.api.call.StreamedResponse;
+import dev.kelvin.proto.etcdserverpb.RangeResponse;
+import dev.kelvin.store.model.Outcome;
+import dev.kelvin.transport.GrpcFraming;
+import io.grpc.Status;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Stream;
+import java.nio.ByteBuffer;
+
+/**
+ * Sends a long response as fast as the client reads it. The next piece is read while the one before
+ * it is sent, and only these two are in memory. Confined to the event loop of the connection.
+ */
+final class StreamedResponseSender {
+  /** The call whose response is sent. */
+  interface Owner {
+    /** Called when all of the response was sent. */
+    void finished();
+
+    /** Ends the call before the last piece. */
+    void breakOff(Http2Error error, Status.Code code);
+  }
+
+  private final DirectResponses out;
+  private final Http2Stream stream;
+  private final StreamedResponse answer;
+  private final Owner owner;
+
+  /** The fields before and after the keys. */
+  private final byte[] head;
+
+  private final byte[] tail;
+  private final StalledClientTimeout patience;
+  private int unsent;
+  private boolean reading;
+
+  /** Whether all pieces were passed to the connection. */
+  private boolean whole;
+
+  private boolean over;
+
+  StreamedResponseSender(
+      DirectResponses out,
+      Http2Stream stream,
+      StreamedResponse answer,
+      ResponseEncoder encoder,
+      Owner owner) {
+    this.out = out;
+    this.stream = stream;
+    this.answer = answer;
+    this.owner = owner;
+    head =
+        encoder.encode(
+            new Outcome.Done(
+                RangeResponse.newBuilder().setHeader(answer.frame().getHeader()).build()));
+    tail = answer.frame().toBuilder().clearHeader().build().toByteArray();
+    patience =
+        new StalledClientTimeout(
+            out,
+            stream,
+            out.channel().eventLoop(),
+            answer.patience(),
+            () -> unsent > 0,
+            () -> breakOff(Http2Error.ENHANCE_YOUR_CALM, Status.Code.RESOURCE_EXHAUSTED));
+  }
+
+  /** The length of the whole message. */
+  int length() {
+    return Math.toIntExact(head.length + answer.bytes() + tail.length);
+  }
+
+  void begin() {
+    out.begin(stream);
+    send(
+        ByteBuffer.allocate(GrpcFraming.PREFIX_BYTES + head.length)
+            .put((byte) 0)
+            .putInt(length())
+            .put(head)
+            .array());
+    read();
+  }
+
+  private void read() {
+    reading = true;
+    answer.next(this::piece, () -> breakOff(Http2Error.REFUSED_STREAM, Status.Code.UNAVAILABLE));
+  }
+
+  private void piece(byte[] piece) {
+    reading = false;
+    if (over) {
+      return;
+    }
+    if (piece == null) {
+      whole = true;
+      send(tail);
+      return;
+    }
+    send(piece);
+    readOn();
+  }
+
+  private void readOn() {
+    if (!over && !whole && !reading && unsent <= StreamedResponse.PIECE) {
+      read();
+    }
+  }
+
+  private void send(byte[] bytes) {
+    unsent += bytes.length;
+    out.data(stream, Unpooled.wrappedBuffer(bytes))
+        .addListener(
+            sent -> {
+              unsent -= bytes.length;
+              if (sent.isSuccess() && whole && unsent == 0 && !over) {
+                out.end(stream);
+                owner.finished();
+              } else if (sent.isSuccess()) {
+                readOn();
+              }
+            });
+  }
+
+  private void breakOff(Http2Error error, Status.Code code) {
+    if (!over) {
+      close();
+      owner.breakOff(error, code);
+    }
+  }
+
+  /** Called when the stream was closed, by the client or by this node. */
+  void close() {
+    over = true;
+    patience.end();
+    answer.close();
+  }
+}

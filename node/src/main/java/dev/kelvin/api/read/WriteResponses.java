@@ -1,0 +1,93 @@
+package dev.kelvin.api.read;
+
+import dev.kelvin.api.call.Exchange;
+import dev.kelvin.api.call.ResponseLimits;
+import dev.kelvin.error.ApiError;
+import dev.kelvin.memory.MemoryPool;
+import dev.kelvin.memory.Pool;
+import dev.kelvin.store.Reader;
+import dev.kelvin.store.model.Effort;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Reserves the memory for a response before its request is carried out. A write cannot wait for
+ * memory once it is in the log. Those whose reads are brief can use the reserve of the pool.
+ */
+@NullMarked
+public final class WriteResponses {
+  /** Measures a response on a thread of the pool, as {@link Reader#length} does for one range. */
+  public interface Length {
+    long measure(Reader reader, long maxBytes, Effort effort);
+  }
+
+  private final StoreReads store;
+  private final ResponseLimits limits;
+  private final MemoryPool pool;
+
+  public WriteResponses(StoreReads store, ResponseLimits limits) {
+    this.store = store;
+    this.limits = limits;
+    pool = limits.memory().pool(Pool.RESPONSES);
+  }
+
+  /**
+   * Measures a response, and then goes on as {@link #reserve}.
+   *
+   * @param effort the first with which the response is measured
+   */
+  public void measure(
+      Length length, Effort effort, int requestBytes, Exchange exchange, Consumer<Exchange> write) {
+    long maxBytes = pool.maxBytes() / 2;
+    store.inPool(
+        effort,
+        exchange,
+        reader -> length.measure(reader, maxBytes, effort),
+        bytes -> {
+          if (bytes < 0) {
+            measure(length, effort.next(), requestBytes, exchange, write);
+          } else if (bytes > maxBytes) {
+            exchange.refuse(ApiError.answerTooLong(bytes, maxBytes));
+          } else {
+            reserve(bytes, effort, requestBytes, exchange, write);
+          }
+        });
+  }
+
+  /**
+   * Starts a write once there is memory for its response. Must be called on the executor.
+   *
+   * @param write gets the exchange to answer, on the executor
+   */
+  public void reserve(
+      long bytes, Effort effort, int requestBytes, Exchange exchange, Consumer<Exchange> write) {
+    var measured =
+        new MeasuredResponse(
+            exchange, bytes, limits.memory().pool(Pool.WRITES).reserveUrgent(), limits.patience());
+    if (exchange.unread() + bytes <= ResponseLimits.FREE_BYTES) {
+      exchange.expect((int) bytes);
+      write.accept(measured);
+      return;
+    }
+    boolean small = bytes <= ResponseLimits.FREE_BYTES;
+    var memory = small || effort == Effort.BRIEF ? pool.reserveUrgent() : pool.reserve();
+    // A response exists twice for a while: as it is read and as it is sent.
+    long needed = small ? Math.max(bytes, WriteResponseSizes.LEAST) : 2 * bytes;
+    memory.await(
+        needed,
+        requestBytes,
+        exchange::gone,
+        granted ->
+            exchange
+                .executor()
+                .execute(
+                    () -> {
+                      if (granted) {
+                        measured.whenLeft(limits.patience(), memory::close);
+                        write.accept(measured);
+                      } else {
+                        exchange.refuse(ApiError.TOO_MANY_REQUESTS);
+                      }
+                    }));
+  }
+}

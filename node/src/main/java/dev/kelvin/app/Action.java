@@ -1,9 +1,0 @@
-package dev.kelvin.app;
-
-import dev.kelvin.commandline.Given;
-
-/** The code of a command that the node's program runs. */
-@FunctionalInterface
-interface Action {
-  ParsedCommandLine run(Given given, Console console);
-}

@@ -1,0 +1,44 @@
+package dev.kelvin.app.command;
+
+import dev.kelvin.cli.Commands;
+import dev.kelvin.cli.Exit;
+import dev.kelvin.commandline.Command;
+import dev.kelvin.commandline.Completion;
+import dev.kelvin.commandline.Given;
+import dev.kelvin.commandline.UsageException;
+import java.util.List;
+
+/**
+ * The command {@code kelvin completion SHELL}. It prints a script that completes commands, options
+ * and their values.
+ */
+final class CompletionCommand {
+  /** Both shells understand the same script. */
+  private static final List<String> SHELLS = List.of("bash", "zsh");
+
+  static final Command<Action> COMMAND =
+      Command.of(
+          "completion",
+          String.join("|", SHELLS),
+          CompletionCommand::run,
+          "Prints a script that completes commands, options and their values. In this shell:",
+          "  source <(kelvin completion bash)",
+          "For all new shells, add this line to ~/.bashrc, or to ~/.zshrc with zsh.");
+
+  private CompletionCommand() {}
+
+  private static ParsedCommandLine run(Given given, Console console) {
+    var shell = given.parameter(0);
+    if (!SHELLS.contains(shell)) {
+      throw new UsageException("SHELL must be bash or zsh, got \"" + shell + "\"");
+    }
+    // Only the build uses the command `train`.
+    var ofNode =
+        CommandLineParser.KELVIN.commands().stream()
+            .filter(command -> command != TrainCommand.COMMAND)
+            .toList();
+    console.out().print(Completion.script(Commands.KELVIN, ofNode));
+    console.out().flush();
+    return ParsedCommandLine.exit(Exit.OK);
+  }
+}

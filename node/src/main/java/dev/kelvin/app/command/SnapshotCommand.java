@@ -1,0 +1,83 @@
+package dev.kelvin.app.command;
+
+import dev.kelvin.cli.Exit;
+import dev.kelvin.commandline.Command;
+import dev.kelvin.commandline.Given;
+import dev.kelvin.commandline.Option;
+import dev.kelvin.store.snapshot.BadSnapshotFileException;
+import dev.kelvin.store.snapshot.SnapshotFile;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * The command {@code kelvin snapshot status FILE}. It verifies a snapshot file and shows what is in
+ * it.
+ */
+final class SnapshotCommand {
+  private static final Option OUTPUT =
+      Option.choice("--output", List.of("table", "json"), "The output format. Default: table.")
+          .or("-w");
+
+  static final Command<Action> COMMAND =
+      Command.group(
+          "snapshot",
+          "Checks snapshot files.",
+          Command.<Action>of(
+                  "status",
+                  "FILE",
+                  SnapshotCommand::run,
+                  "Reads a whole snapshot file, verifies its checksums, and shows what is in it.",
+                  "The file is from kelvin snapshot save or etcdctl snapshot save.",
+                  "To create a cluster from it: kelvin server --bootstrap --from-snapshot FILE",
+                  "Exit code: 0 if the file is complete and undamaged, otherwise 1.")
+              .with(OUTPUT));
+
+  private SnapshotCommand() {}
+
+  private static ParsedCommandLine run(Given given, Console console) {
+    SnapshotFile.Summary summary;
+    try {
+      summary = SnapshotFile.check(Path.of(given.parameter(0)));
+    } catch (BadSnapshotFileException e) {
+      console.say(e.getMessage());
+      return ParsedCommandLine.exit(Exit.FAILURE);
+    }
+    if (given.text(OUTPUT.name()).equals("json")) {
+      json(summary, console.out());
+    } else {
+      table(summary, console.out());
+    }
+    return ParsedCommandLine.exit(Exit.OK);
+  }
+
+  private static void table(SnapshotFile.Summary summary, PrintWriter out) {
+    var header = summary.header();
+    out.printf("hash              %08x%n", summary.hash());
+    out.printf("revision          %d%n", header.revision());
+    out.printf("compact revision  %d%n", Math.max(0, header.compact()));
+    out.printf("total keys        %d%n", header.keys());
+    out.printf("leases            %d%n", header.leases());
+    out.printf("total size        %d%n", summary.size());
+    out.printf("cluster           %016x%n", header.cluster());
+    out.printf("saved at          %s%n", Instant.ofEpochMilli(header.savedAt()));
+    out.printf("written by        kelvin %s%n", header.writer());
+  }
+
+  /** The first four fields have the names that etcdutl uses. */
+  private static void json(SnapshotFile.Summary summary, PrintWriter out) {
+    var header = summary.header();
+    out.printf(
+        "{\"hash\":%d,\"revision\":%d,\"totalKey\":%d,\"totalSize\":%d,\"compactRevision\":%d,\"leases\":%d,\"cluster\":\"%016x\",\"savedAt\":\"%s\",\"writtenBy\":\"%s\"}%n",
+        Integer.toUnsignedLong(summary.hash()),
+        header.revision(),
+        header.keys(),
+        summary.size(),
+        Math.max(0, header.compact()),
+        header.leases(),
+        header.cluster(),
+        Instant.ofEpochMilli(header.savedAt()),
+        header.writer().replaceAll("[^A-Za-z0-9._+-]", "?"));
+  }
+}

@@ -1,0 +1,2 @@
+/** The commands of the node's program. */
+package dev.kelvin.app.command;

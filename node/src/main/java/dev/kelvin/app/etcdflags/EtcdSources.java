@@ -1,0 +1,103 @@
+package dev.kelvin.app.etcdflags;
+
+import dev.kelvin.app.options.OptionException;
+import dev.kelvin.app.options.OptionSources;
+import dev.kelvin.app.options.OptionSources.Value;
+import dev.kelvin.commandline.Given;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Collects the values of etcd's flags. As in etcd, the command line takes precedence over the
+ * environment, and a configuration file replaces both.
+ */
+public final class EtcdSources {
+  private static final String PREFIX = "ETCD_";
+  private static final String CONFIG_VARIABLE = "ETCD_CONFIG_FILE";
+
+  private final Map<EtcdFlag, Value> values = new EnumMap<>(EtcdFlag.class);
+
+  /** The names of all that has no effect, as the user wrote them. */
+  private final Set<String> unused = new TreeSet<>();
+
+  /**
+   * @param configFile the option that names the configuration file
+   * @throws OptionException for a flag that would do harm if it were ignored
+   */
+  public EtcdSources(Given line, String configFile, Map<String, String> environment) {
+    var file =
+        line.has(configFile)
+            ? line.text(configFile)
+            : environment.getOrDefault(CONFIG_VARIABLE, "");
+    if (file.isEmpty()) {
+      // Sorted, so that the same mistakes give the same message.
+      new TreeMap<>(environment).forEach(this::addVariable);
+    } else {
+      EtcdConfigFile.read(Path.of(file))
+          .forEach((key, text) -> add(key, key, new Value(text, file + ": " + key)));
+    }
+    for (var flag : EtcdFlag.values()) {
+      var name = flag.flag();
+      if (line.has(name)
+          && flag.isBoolean()
+          && !flag.normalized(line.text(name)).matches("true|false")) {
+        throw new OptionException(
+            "%s: must be true or false, got \"%s\"".formatted(name, line.text(name)));
+      }
+      if (line.has(name) && file.isEmpty()) {
+        add(flag, name, new Value(line.text(name), name));
+      } else if (line.has(name)) {
+        unused.add(name);
+      }
+    }
+  }
+
+  /** The values of all flags with an effect, as etcd would read them. */
+  public Map<EtcdFlag, Value> values() {
+    return values;
+  }
+
+  /** Returns a line for the log about all that has no effect; empty if there is nothing. */
+  public String warning() {
+    return unused.isEmpty() ? "" : "without effect on Kelvin: " + String.join(", ", unused);
+  }
+
+  private void addVariable(String variable, String text) {
+    if (variable.startsWith(PREFIX)
+        && !variable.equals(CONFIG_VARIABLE)
+        && !OptionSources.BITNAMI.containsKey(variable)
+        && !OptionSources.SERVICE_LINK.matcher(variable).matches()) {
+      var key = variable.substring(PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-');
+      add(key, variable, new Value(text, variable));
+    }
+  }
+
+  /** Adds a value from the environment or from the file. As in etcd, any other name is ignored. */
+  private void add(String key, String name, Value value) {
+    EtcdFlag.byKey(key).ifPresentOrElse(flag -> add(flag, name, value), () -> unused.add(name));
+  }
+
+  private void add(EtcdFlag flag, String name, Value written) {
+    var value = new Value(flag.normalized(written.text()), written.spelling());
+    if (flag.isHarmless(value.text())) {
+      // It still takes precedence over the environment.
+      values.remove(flag);
+      return;
+    }
+    if (flag.advice().isPresent()) {
+      throw new OptionException(value.spelling() + ": " + flag.advice().get());
+    }
+    // A node writes no log files.
+    boolean file = flag == EtcdFlag.LOG_OUTPUTS && !value.text().matches("default|stdout|stderr");
+    if (flag.option().isEmpty() || file) {
+      unused.add(name);
+    } else {
+      values.put(flag, value);
+    }
+  }
+}

@@ -1,0 +1,180 @@
+package dev.kelvin.app.etcdflags;
+
+import dev.kelvin.app.options.Address;
+import dev.kelvin.app.options.InitialCluster;
+import dev.kelvin.app.options.OptionSources.Value;
+import dev.kelvin.app.options.ServerOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Translates the values of etcd's flags into values for options of {@code kelvin server}. */
+public final class EtcdTranslation {
+  /** The flags that {@link #setMembers} translates together. */
+  private static final Set<EtcdFlag> MEMBERS =
+      EnumSet.of(
+          EtcdFlag.INITIAL_ADVERTISE_PEER_URLS,
+          EtcdFlag.INITIAL_CLUSTER,
+          EtcdFlag.INITIAL_CLUSTER_STATE,
+          EtcdFlag.ADVERTISE_CLIENT_URLS);
+
+  private static final Pattern SCHEME = Pattern.compile("https?://");
+
+  private static final int CLIENT_PORT = 2379;
+  private static final int PEER_PORT = 2380;
+
+  private final Map<EtcdFlag, Value> given;
+  private final Map<ServerOption, Value> options = new EnumMap<>(ServerOption.class);
+
+  private EtcdTranslation(Map<EtcdFlag, Value> given) {
+    this.given = given;
+  }
+
+  /**
+   * @throws dev.kelvin.app.options.OptionException for the first value that is not valid
+   */
+  public static Map<ServerOption, Value> options(Map<EtcdFlag, Value> given) {
+    var translation = new EtcdTranslation(given);
+    var name = given.getOrDefault(EtcdFlag.NAME, value("default"));
+    translation.options.put(ServerOption.NAME, name);
+    given.forEach(translation::set);
+    translation.setMembers(name.text());
+    return translation.options;
+  }
+
+  /**
+   * Returns the defaults that etcd has and {@code kelvin server} has not.
+   *
+   * @param given the flags that have a value
+   */
+  public static Map<ServerOption, Value> defaults(String name, Set<EtcdFlag> given) {
+    // etcd offers no keys at these URLs, so they are often open to more people than its clients.
+    boolean metricsOnly =
+        given.contains(EtcdFlag.LISTEN_METRICS_URLS)
+            && !given.contains(EtcdFlag.LISTEN_CLIENT_HTTP_URLS);
+    // Clients find everything that the HTTP port has on the client port, too.
+    return Map.of(
+        ServerOption.DATA_DIR, value(name + ".etcd"),
+        ServerOption.LISTEN_HTTP, value("127.0.0.1:0"),
+        ServerOption.HTTP_METRICS_ONLY, value(Boolean.toString(metricsOnly)),
+        ServerOption.EXIT_WHEN_REMOVED, value("true"),
+        ServerOption.LOG_FORMAT, value("etcd"),
+        ServerOption.LOG_OUTPUT, value("stderr"));
+  }
+
+  /** Returns a value that the user did not write. */
+  private static Value value(String text) {
+    return new Value(text, "etcd's default");
+  }
+
+  private void set(EtcdFlag flag, Value value) {
+    if (MEMBERS.contains(flag)) {
+      return;
+    }
+    var translated = new Value(value.parse(text -> translate(flag, text)), value.spelling());
+    boolean beside =
+        flag == EtcdFlag.LISTEN_METRICS_URLS && given.containsKey(EtcdFlag.LISTEN_CLIENT_HTTP_URLS);
+    options.put(beside ? ServerOption.LISTEN_METRICS : flag.option().orElseThrow(), translated);
+  }
+
+  private static String translate(EtcdFlag flag, String text) {
+    return switch (flag) {
+      case HEARTBEAT_INTERVAL, ELECTION_TIMEOUT -> text.matches("\\d+") ? text + "ms" : text;
+      // Only configuration files have nanoseconds.
+      case WATCH_PROGRESS_NOTIFY_INTERVAL, CORRUPT_CHECK_TIME ->
+          text.matches("\\d{7,18}") ? Long.parseLong(text) / 1_000_000 + "ms" : text;
+      case QUOTA_BACKEND_BYTES -> text.startsWith("-") ? "0" : text;
+      // For numbers out of range, etcd takes its defaults, which are Kelvin's, too.
+      case AUTH_TOKEN_TTL -> text.equals("0") ? ServerOption.AUTH_TOKEN_TTL.standard() : text;
+      case BCRYPT_COST ->
+          text.matches("[0-3]|3[2-9]|[4-9]\\d|\\d{3,}")
+              ? ServerOption.BCRYPT_COST.standard()
+              : text;
+      case LOG_LEVEL -> text.matches("panic|fatal") ? "error" : text;
+      case LOG_OUTPUTS -> text.equals("stdout") ? text : "stderr";
+      case LOG_FORMAT ->
+          switch (text) {
+            case "json" -> "etcd";
+            case "console" -> "text";
+            default -> throw new IllegalArgumentException("must be json or console");
+          };
+      default -> text;
+    };
+  }
+
+  private static List<Address> addresses(String text) {
+    return Arrays.stream(text.split(",")).map(url -> Address.parseListening(url.strip())).toList();
+  }
+
+  private List<Address> given(EtcdFlag flag) {
+    var value = given.get(flag);
+    return value == null ? List.of() : value.parse(EtcdTranslation::addresses);
+  }
+
+  /**
+   * Sets the other members, and the addresses at which others reach this one. Many people tell etcd
+   * to advertise 0.0.0.0. Then the address that fits best takes its place.
+   */
+  private void setMembers(String name) {
+    var members = given.getOrDefault(EtcdFlag.INITIAL_CLUSTER, value(""));
+    var cluster = members.parse(text -> InitialCluster.parse(text, name));
+
+    var peers = new ArrayList<>(given(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS));
+    cluster.map(InitialCluster::self).ifPresent(peers::add);
+    peers.addAll(given(EtcdFlag.LISTEN_PEER_URLS));
+    var peer = reachable(peers).orElse(new Address("localhost", PEER_PORT));
+    options.put(ServerOption.ADVERTISE_PEER, url(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS, peer));
+
+    var clients = new ArrayList<>(given(EtcdFlag.ADVERTISE_CLIENT_URLS));
+    clients.addAll(given(EtcdFlag.LISTEN_CLIENT_URLS));
+    int port = clients.isEmpty() ? CLIENT_PORT : clients.getFirst().port();
+    var client = reachable(clients).orElse(new Address(peer.host(), port));
+    options.put(ServerOption.ADVERTISE_CLIENT, url(EtcdFlag.ADVERTISE_CLIENT_URLS, client));
+
+    var state = given.getOrDefault(EtcdFlag.INITIAL_CLUSTER_STATE, value("new"));
+    if (state.parse(EtcdTranslation::isNew)) {
+      options.put(
+          ServerOption.INITIAL_CLUSTER, cluster.isPresent() ? members : value(name + "=" + peer));
+    } else {
+      var others = cluster.map(InitialCluster::others).orElse(List.of());
+      var list =
+          others.stream()
+              .map(other -> url(EtcdFlag.INITIAL_CLUSTER, other).text())
+              .collect(Collectors.joining(","));
+      options.put(ServerOption.JOIN, new Value(list, members.spelling()));
+    }
+  }
+
+  /**
+   * Returns the URL of an address, with the scheme of the URLs that a flag has. Without the flag,
+   * the URL has no scheme, and the certificates of the node decide.
+   */
+  private Value url(EtcdFlag flag, Address address) {
+    var urls = given.getOrDefault(flag, value(""));
+    var own =
+        Arrays.stream(urls.text().split(","))
+            .filter(url -> url.strip().endsWith("://" + address))
+            .findFirst();
+    var scheme = SCHEME.matcher(own.orElse(urls.text()));
+    return new Value((scheme.find() ? scheme.group() : "") + address, urls.spelling());
+  }
+
+  private static Optional<Address> reachable(List<Address> addresses) {
+    return addresses.stream().filter(at -> !at.wildcard() && at.port() != 0).findFirst();
+  }
+
+  private static boolean isNew(String state) {
+    return switch (state) {
+      case "new" -> true;
+      case "existing" -> false;
+      default -> throw new IllegalArgumentException("must be new or existing");
+    };
+  }
+}

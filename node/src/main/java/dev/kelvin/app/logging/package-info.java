@@ -1,0 +1,2 @@
+/** The formats and the output of the log. */
+package dev.kelvin.app.logging;

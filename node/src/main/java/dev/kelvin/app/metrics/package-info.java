@@ -1,0 +1,2 @@
+/** The page for Prometheus. */
+package dev.kelvin.app.metrics;

@@ -1,0 +1,529 @@
+package dev.kelvin.app.options;
+
+import dev.kelvin.api.check.Limits;
+import dev.kelvin.compaction.AutoCompaction;
+import dev.kelvin.config.AdvertisedAddresses;
+import dev.kelvin.config.DamageSettings;
+import dev.kelvin.config.ReplicationSettings;
+import dev.kelvin.config.StorageSettings;
+import dev.kelvin.memory.MemorySizes;
+import dev.kelvin.store.snapshot.Restoration;
+import dev.kelvin.store.snapshot.RevisionBump;
+import dev.kelvin.transport.TlsSettings;
+import java.math.BigInteger;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/**
+ * Parses the values of all options to {@link Options}, and refuses combinations that are not valid.
+ */
+public final class OptionParser {
+  /**
+   * A log entry must fit into a record of the log and into a message between members. Both have a
+   * limit of 16 MiB.
+   */
+  private static final long MAX_REQUEST = 15L << 20;
+
+  private static final Pattern QUANTITY = Pattern.compile("(\\d+(?:\\.\\d+)?)\\s*([A-Za-z]*)");
+
+  /** A part of a duration with several units, such as {@code 1h30m}. */
+  private static final Pattern PART = Pattern.compile("\\d+(?:\\.\\d+)?(?:ms|s|m|h)");
+
+  private static final Duration MIN_AGE = Duration.ofSeconds(1);
+
+  /** One year. The compactor keeps ten revisions in memory for each hour. */
+  private static final Duration MAX_AGE = Duration.ofHours(8760);
+
+  private static final List<String> LEVELS = List.of("error", "warn", "info", "debug", "trace");
+
+  /** Minimum number of heartbeats in an election timeout, as in etcd. */
+  private static final int HEARTBEATS_PER_ELECTION = 5;
+
+  private static final int MAX_ELECTION_SECONDS = 60;
+
+  private static final long KIB = 1024;
+  private static final long MIB = 1024 * KIB;
+  private static final long GIB = 1024 * MIB;
+
+  private final Map<ServerOption, OptionSources.Value> values;
+
+  private OptionParser(Map<ServerOption, OptionSources.Value> values) {
+    this.values = values;
+  }
+
+  /**
+   * @throws OptionException for the first invalid option
+   */
+  public static Options parse(Map<ServerOption, OptionSources.Value> values) {
+    return new OptionParser(values).options();
+  }
+
+  private Options options() {
+    var name = get(ServerOption.NAME, OptionParser::name);
+    var initial = get(ServerOption.INITIAL_CLUSTER, text -> InitialCluster.parse(text, name));
+    var listenAddresses = listenAddresses();
+    var tls = new TlsOptionParser(this, listenAddresses);
+    var clientTls = tls.client();
+    var peerTls = tls.peer();
+    boolean bootstrap = get(ServerOption.BOOTSTRAP, OptionParser::bool);
+    var join = get(ServerOption.JOIN, OptionParser::addresses);
+    if (bootstrap && !join.isEmpty()) {
+      throw new OptionException(
+          spelling(ServerOption.BOOTSTRAP)
+              + " and "
+              + spelling(ServerOption.JOIN)
+              + " contradict each other: a node either founds a cluster or joins one");
+    }
+    boolean alone = initial.filter(InitialCluster::isAlone).isPresent();
+    if (initial.isPresent() && (bootstrap && !alone || !join.isEmpty())) {
+      throw new OptionException(
+          spelling(ServerOption.INITIAL_CLUSTER)
+              + " decides which node founds the cluster and which ones join it; leave "
+              + spelling(bootstrap ? ServerOption.BOOTSTRAP : ServerOption.JOIN)
+              + " out");
+    }
+    return new Options(
+        name,
+        get(ServerOption.DATA_DIR, OptionParser::path),
+        listenAddresses,
+        get(ServerOption.HTTP_METRICS_ONLY, OptionParser::bool),
+        get(ServerOption.ENABLE_GRPC_GATEWAY, OptionParser::bool),
+        advertisedAddresses(listenAddresses, initial, clientTls, peerTls),
+        bootstrap,
+        !values.get(ServerOption.SINGLE_NODE).text().isEmpty() || alone && !bootstrap,
+        initial.map(InitialCluster::toJoin).orElse(join),
+        initial.map(InitialCluster::toFoundFor).orElse(List.of()),
+        get(ServerOption.EXIT_WHEN_REMOVED, OptionParser::bool),
+        replication(),
+        limits(),
+        get(ServerOption.WATCH_PROGRESS_NOTIFY_INTERVAL, OptionParser::progressInterval),
+        autoCompaction(),
+        memory(),
+        storage(),
+        clientTls,
+        peerTls,
+        LoginOptionParser.parse(this),
+        LoginOptionParser.guards(this),
+        new DamageSettings(
+            get(ServerOption.CORRUPT_CHECK_TIME, OptionParser::checkInterval),
+            get(ServerOption.WAIT_WHEN_DAMAGED, OptionParser::bool)),
+        get(ServerOption.CACHE_USER, text -> text),
+        get(ServerOption.LOG_LEVEL, OptionParser::level),
+        logFormat(),
+        get(ServerOption.LOG_OUTPUT, OptionParser::isStderr),
+        restoration(bootstrap));
+  }
+
+  private ListenAddresses listenAddresses() {
+    var clients = get(ServerOption.LISTEN_CLIENT, text -> list(text, Address::parse));
+    // Other nodes could not be told a port that the system chooses.
+    Function<String, Address> peer =
+        values.get(ServerOption.ADVERTISE_PEER).text().isEmpty()
+            ? Address::parse
+            : Address::parseListening;
+    var peers = get(ServerOption.LISTEN_PEER, text -> list(text, peer));
+    var http = get(ServerOption.LISTEN_HTTP, text -> list(text, Address::parseListening));
+    var metrics =
+        get(ServerOption.LISTEN_METRICS, OptionParser::addresses).stream()
+            .filter(address -> !http.contains(address))
+            .toList();
+    var cache = get(ServerOption.LISTEN_CACHE, OptionParser::listenOrNot);
+    var json = get(ServerOption.LISTEN_JSON, OptionParser::listenOrNot);
+    var taken = new LinkedHashMap<Address, ServerOption>();
+    clients.forEach(address -> listen(taken, ServerOption.LISTEN_CLIENT, address));
+    peers.forEach(address -> listen(taken, ServerOption.LISTEN_PEER, address));
+    http.forEach(address -> listen(taken, ServerOption.LISTEN_HTTP, address));
+    metrics.forEach(address -> listen(taken, ServerOption.LISTEN_METRICS, address));
+    cache.ifPresent(address -> listen(taken, ServerOption.LISTEN_CACHE, address));
+    json.ifPresent(address -> listen(taken, ServerOption.LISTEN_JSON, address));
+    return new ListenAddresses(clients, peers, http, metrics, cache, json);
+  }
+
+  private AdvertisedAddresses advertisedAddresses(
+      ListenAddresses listen,
+      Optional<InitialCluster> initial,
+      Optional<TlsSettings> clientTls,
+      Optional<TlsSettings> peerTls) {
+    var client =
+        advertised(ServerOption.ADVERTISE_CLIENT, ServerOption.LISTEN_CLIENT, listen.client());
+    var peer =
+        advertised(
+            ServerOption.ADVERTISE_PEER,
+            ServerOption.LISTEN_PEER,
+            initial.map(InitialCluster::self).orElse(listen.peer()));
+    if (peerTls.isPresent() && URI.create(peer.url(true)).getHost() == null) {
+      throw new OptionException(
+          spelling(ServerOption.ADVERTISE_PEER)
+              + ": with TLS, a host name can have only letters, digits, hyphens and dots, and its"
+              + " last part begins with a letter, got "
+              + peer);
+    }
+    // Clients reach the JSON port on the host where they reach the client port.
+    var json = listen.json().map(address -> new Address(client.host(), address.port()).toString());
+    // While clients may do without TLS, they get an address that all of them can use. Other nodes
+    // understand both, so they use TLS as soon as they can.
+    boolean clientsNeedTls =
+        clientTls.isPresent()
+            && !clientTls.get().optional()
+            && !values.get(ServerOption.ADVERTISE_CLIENT).text().startsWith("http:");
+    boolean https = values.get(ServerOption.ADVERTISE_CLIENT).text().startsWith("https:");
+    return new AdvertisedAddresses(
+        client.url(clientsNeedTls || https), peer.url(peerTls.isPresent()), json.orElse(""));
+  }
+
+  private ReplicationSettings replication() {
+    var heartbeat =
+        get(
+            ServerOption.HEARTBEAT_INTERVAL,
+            text -> ticks(text, MAX_ELECTION_SECONDS / HEARTBEATS_PER_ELECTION));
+    var election = get(ServerOption.ELECTION_TIMEOUT, text -> ticks(text, MAX_ELECTION_SECONDS));
+    if (election.toMillis() < HEARTBEATS_PER_ELECTION * heartbeat.toMillis()) {
+      throw new OptionException(
+          spelling(ServerOption.ELECTION_TIMEOUT)
+              + ": must be at least "
+              + HEARTBEATS_PER_ELECTION
+              + " times "
+              + spelling(ServerOption.HEARTBEAT_INTERVAL)
+              + ", got "
+              + election.toMillis()
+              + "ms and "
+              + heartbeat.toMillis()
+              + "ms");
+    }
+    return new ReplicationSettings(
+        heartbeat,
+        election,
+        size(ServerOption.LOG_RETENTION_SIZE, MIB, 1024 * GIB),
+        size(ServerOption.SNAPSHOT_RATE, MIB, 1024 * GIB));
+  }
+
+  private Limits limits() {
+    return new Limits(
+        (int) size(ServerOption.MAX_REQUEST_BYTES, KIB, MAX_REQUEST),
+        get(ServerOption.MAX_TXN_OPS, OptionParser::ops),
+        size(ServerOption.QUOTA_BACKEND_BYTES, 0, 1024 * GIB));
+  }
+
+  private StorageSettings storage() {
+    // Whoever sets the heap may have left no room for larger caches.
+    var memory =
+        memory()
+            .or(() -> HeapSize.isExplicit() ? Optional.empty() : Optional.of(MemorySizes.detect()));
+    return new StorageSettings(
+        size(ServerOption.LOG_SEGMENT_SIZE, MIB, GIB),
+        sizeOrAuto(ServerOption.STORE_CACHE_SIZE, MIB, 1024 * GIB)
+            .orElse(memory.map(MemorySizes::blockCacheBytes).orElse(64 * MIB)),
+        sizeOrAuto(ServerOption.STORE_MEMTABLE_SIZE, MIB, 64 * GIB)
+            .orElse(memory.map(MemorySizes::memtableBytes).orElse(64 * MIB)),
+        size(ServerOption.DISK_RESERVE, MIB, 1024 * GIB));
+  }
+
+  private Optional<Restoration> restoration(boolean bootstrap) {
+    long bump = get(ServerOption.BUMP_REVISION, OptionParser::bump);
+    boolean mark = get(ServerOption.MARK_COMPACTED, OptionParser::bool);
+    if (values.get(ServerOption.FROM_SNAPSHOT).text().isEmpty()) {
+      if (bump > 0 || mark) {
+        throw new OptionException(
+            spelling(bump > 0 ? ServerOption.BUMP_REVISION : ServerOption.MARK_COMPACTED)
+                + ": is about a cluster founded with "
+                + spelling(ServerOption.FROM_SNAPSHOT));
+      }
+      return Optional.empty();
+    }
+    if (!bootstrap) {
+      throw new OptionException(
+          spelling(ServerOption.FROM_SNAPSHOT)
+              + ": founds a cluster, so it needs "
+              + spelling(ServerOption.BOOTSTRAP));
+    }
+    if (bump > 0 != mark) {
+      throw new OptionException(
+          spelling(ServerOption.BUMP_REVISION)
+              + " and "
+              + spelling(ServerOption.MARK_COMPACTED)
+              + " go together: clients of the old cluster must be told that revisions were skipped");
+    }
+    return Optional.of(
+        new Restoration(get(ServerOption.FROM_SNAPSHOT, OptionParser::path), bump, mark));
+  }
+
+  public static long bump(String text) {
+    if (!text.matches("\\d{1,15}") || Long.parseLong(text) > RevisionBump.MAX) {
+      throw new IllegalArgumentException("must be a number from 0 to " + RevisionBump.MAX);
+    }
+    return Long.parseLong(text);
+  }
+
+  <T> T get(ServerOption setting, Function<String, T> parser) {
+    return values.get(setting).parse(parser);
+  }
+
+  String spelling(ServerOption setting) {
+    return values.get(setting).spelling();
+  }
+
+  /** Adds an address to {@code taken}, and refuses a port that this node already uses. */
+  private void listen(Map<Address, ServerOption> taken, ServerOption setting, Address address) {
+    taken.forEach((at, other) -> differ(other, at, setting, address));
+    taken.put(address, setting);
+  }
+
+  private static Optional<Address> listenOrNot(String text) {
+    return text.isEmpty() ? Optional.empty() : Optional.of(Address.parse(text));
+  }
+
+  private void differ(ServerOption one, Address a, ServerOption other, Address b) {
+    boolean sameHost = a.host().equals(b.host()) || a.wildcard() || b.wildcard();
+    if (sameHost && a.port() == b.port() && a.port() != 0) {
+      throw new OptionException(
+          spelling(other) + ": port " + b.port() + " is already taken by " + spelling(one));
+    }
+  }
+
+  private Address advertised(ServerOption setting, ServerOption listen, Address listening) {
+    if (values.get(setting).text().isEmpty()) {
+      if (listening.wildcard()) {
+        throw new OptionException(
+            spelling(setting)
+                + ": is needed, because nobody can connect to "
+                + listening
+                + " of "
+                + spelling(listen));
+      }
+      return listening;
+    }
+    return get(setting, OptionParser::addressOfUrl);
+  }
+
+  private Optional<MemorySizes> memory() {
+    return sizeOrAuto(ServerOption.MEMORY, 256 * MIB, 1024 * GIB).map(MemorySizes::new);
+  }
+
+  private Optional<Long> sizeOrAuto(ServerOption setting, long least, long most) {
+    return values.get(setting).text().equalsIgnoreCase("auto")
+        ? Optional.empty()
+        : Optional.of(size(setting, least, most));
+  }
+
+  private long size(ServerOption setting, long least, long most) {
+    return get(
+        setting,
+        text -> {
+          long size = bytes(text);
+          if (size < least || size > most) {
+            throw new IllegalArgumentException(
+                "must be from " + sizeText(least) + " to " + sizeText(most));
+          }
+          return size;
+        });
+  }
+
+  private static String sizeText(long size) {
+    return size >= GIB ? size / GIB + "GiB" : size >= MIB ? size / MIB + "MiB" : size / KIB + "KiB";
+  }
+
+  static long bytes(String text) {
+    var match = QUANTITY.matcher(text);
+    var problem = "must be a size like 64MiB";
+    if (!match.matches()) {
+      throw new IllegalArgumentException(problem);
+    }
+    long unit =
+        switch (match.group(2)) {
+          case "", "B" -> 1;
+          case "KiB" -> KIB;
+          case "MiB" -> MIB;
+          case "GiB" -> GIB;
+          default -> throw new IllegalArgumentException(problem + " (units: B, KiB, MiB, GiB)");
+        };
+    // 8.2GiB is no whole number of bytes, but its meaning is clear.
+    return multiply(match.group(1), unit, unit > 1, problem);
+  }
+
+  static Duration duration(String text) {
+    var match = QUANTITY.matcher(text);
+    var problem = "must be a duration like 100ms or 1s";
+    if (!match.matches()) {
+      return sum(text).orElseThrow(() -> new IllegalArgumentException(problem));
+    }
+    long millis =
+        switch (match.group(2)) {
+          case "ms" -> 1;
+          case "s" -> 1_000;
+          case "m" -> 60_000;
+          case "h" -> 3_600_000;
+          default -> throw new IllegalArgumentException(problem + " (units: ms, s, m, h)");
+        };
+    return Duration.ofMillis(multiply(match.group(1), millis, false, problem));
+  }
+
+  /** Parses a duration with several units, such as {@code 1h30m}; empty if the text is none. */
+  private static Optional<Duration> sum(String text) {
+    var parts = PART.matcher(text);
+    return parts.replaceAll("").isEmpty()
+        ? parts.reset().results().map(part -> duration(part.group())).reduce(Duration::plus)
+        : Optional.empty();
+  }
+
+  /**
+   * Multiplies a decimal number by a unit. BigDecimal is not used, because its tables of powers
+   * would add 20 ms to every start.
+   */
+  private static long multiply(String number, long unit, boolean roundDown, String problem) {
+    int point = number.indexOf('.');
+    int decimals = point < 0 ? 0 : number.length() - point - 1;
+    var parts =
+        new BigInteger(number.replace(".", ""))
+            .multiply(BigInteger.valueOf(unit))
+            .divideAndRemainder(BigInteger.TEN.pow(decimals));
+    if ((parts[1].signum() != 0 && !roundDown) || parts[0].bitLength() >= Long.SIZE) {
+      throw new IllegalArgumentException(problem);
+    }
+    return parts[0].longValue();
+  }
+
+  /** Parses the retention as etcd does. A number without a unit means hours or revisions. */
+  private AutoCompaction autoCompaction() {
+    var mode = get(ServerOption.AUTO_COMPACTION_MODE, OptionParser::compactionMode);
+    return get(
+        ServerOption.AUTO_COMPACTION_RETENTION,
+        text ->
+            switch (mode) {
+              case PERIODIC -> new AutoCompaction(mode, age(text).toMillis());
+              case REVISION -> new AutoCompaction(mode, revisions(text));
+            });
+  }
+
+  private static AutoCompaction.Mode compactionMode(String text) {
+    return switch (text) {
+      case "periodic" -> AutoCompaction.Mode.PERIODIC;
+      case "revision" -> AutoCompaction.Mode.REVISION;
+      default -> throw new IllegalArgumentException("must be periodic or revision");
+    };
+  }
+
+  private static Duration age(String text) {
+    var problem = "must be a duration like 1h or 30m, or hours";
+    var age =
+        text.matches("\\d{1,9}")
+            ? Duration.ofHours(Long.parseLong(text))
+            : sum(text).orElseThrow(() -> new IllegalArgumentException(problem));
+    if (!age.isZero() && age.compareTo(MIN_AGE) < 0 || age.compareTo(MAX_AGE) > 0) {
+      throw new IllegalArgumentException("must be 0, or from 1s to 8760h");
+    }
+    return age;
+  }
+
+  private static long revisions(String text) {
+    if (!text.matches("\\d{1,18}")) {
+      throw new IllegalArgumentException("must be a number of revisions");
+    }
+    return Long.parseLong(text);
+  }
+
+  private static Duration checkInterval(String text) {
+    var interval = text.equals("0") ? Duration.ZERO : duration(text);
+    if (!interval.isZero() && interval.compareTo(MIN_AGE) < 0) {
+      throw new IllegalArgumentException("must be 0, or at least 1s");
+    }
+    return interval;
+  }
+
+  private static Duration progressInterval(String text) {
+    var duration = duration(text);
+    if (duration.toMillis() < 100 || duration.compareTo(Duration.ofDays(1)) > 0) {
+      throw new IllegalArgumentException("must be from 100ms to 24h");
+    }
+    return duration;
+  }
+
+  private static Duration ticks(String text, int maxSeconds) {
+    var duration = duration(text);
+    if (duration.compareTo(ReplicationSettings.TICK) < 0
+        || duration.compareTo(Duration.ofSeconds(maxSeconds)) > 0
+        || duration.toMillis() % ReplicationSettings.TICK.toMillis() != 0) {
+      throw new IllegalArgumentException("must be a multiple of 10ms, up to " + maxSeconds + "s");
+    }
+    return duration;
+  }
+
+  private static int ops(String text) {
+    if (!text.matches("\\d{1,6}|1000000") || Integer.parseInt(text) < 1) {
+      throw new IllegalArgumentException("must be a number from 1 to 1000000");
+    }
+    return Integer.parseInt(text);
+  }
+
+  static boolean bool(String text) {
+    return switch (text) {
+      case "true" -> true;
+      case "false" -> false;
+      default -> throw new IllegalArgumentException("must be true or false");
+    };
+  }
+
+  private static String name(String text) {
+    if (!text.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,252}")) {
+      throw new IllegalArgumentException("must be letters, digits, dots, dashes or underscores");
+    }
+    return text;
+  }
+
+  private static String level(String text) {
+    var level = text.toLowerCase(Locale.ROOT);
+    if (!LEVELS.contains(level)) {
+      throw new IllegalArgumentException("must be one of " + String.join(", ", LEVELS));
+    }
+    return level;
+  }
+
+  private LogFormat logFormat() {
+    boolean json = get(ServerOption.LOG_JSON, OptionParser::bool);
+    var format = get(ServerOption.LOG_FORMAT, LogFormat::parse);
+    return json && format == LogFormat.TEXT ? LogFormat.JSON : format;
+  }
+
+  private static boolean isStderr(String text) {
+    return switch (text) {
+      case "stdout" -> false;
+      case "stderr" -> true;
+      default -> throw new IllegalArgumentException("must be stdout or stderr");
+    };
+  }
+
+  static Path path(String text) {
+    if (text.isBlank()) {
+      throw new IllegalArgumentException("must not be empty");
+    }
+    // InvalidPathException is an IllegalArgumentException.
+    return Path.of(text).toAbsolutePath().normalize();
+  }
+
+  private static List<Address> addresses(String text) {
+    if (text.isEmpty()) {
+      return List.of();
+    }
+    return list(text, Address::parse);
+  }
+
+  private static List<Address> list(String text, Function<String, Address> parser) {
+    return Arrays.stream(text.split(",", -1)).map(String::strip).map(parser).distinct().toList();
+  }
+
+  private static Address addressOfUrl(String text) {
+    var address = Address.parse(text);
+    if (address.wildcard()) {
+      throw new IllegalArgumentException("must be an address that others can connect to");
+    }
+    return address;
+  }
+}

@@ -1,0 +1,159 @@
+package dev.kelvin.app.options;
+
+import dev.kelvin.api.check.Limits;
+import dev.kelvin.compaction.AutoCompaction;
+import dev.kelvin.config.AdvertisedAddresses;
+import dev.kelvin.config.DamageSettings;
+import dev.kelvin.config.GuardSettings;
+import dev.kelvin.config.ReplicationSettings;
+import dev.kelvin.config.StorageSettings;
+import dev.kelvin.login.LoginSettings;
+import dev.kelvin.memory.MemorySizes;
+import dev.kelvin.store.snapshot.Restoration;
+import dev.kelvin.transport.TlsSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The options of this node. They are checked, complete and immutable.
+ *
+ * @param dataDir absolute
+ * @param httpMetricsOnly offer no keys on the HTTP port
+ * @param grpcGateway offer etcd's JSON gateway
+ * @param bootstrap found a cluster if the disk is empty; never together with {@code join}
+ * @param singleNode found a cluster of this node alone if the disk is empty; never together with
+ *     {@code bootstrap} or {@code join}
+ * @param join peer addresses of a cluster to join if the disk is empty
+ * @param initialMembers peer addresses of other new nodes. If the disk is empty, this node founds a
+ *     cluster for them.
+ * @param exitWhenRemoved end the process when the node is removed from its cluster, instead of
+ *     waiting for an admin command
+ * @param memory empty if the sizes follow the machine
+ * @param clientTls for all ports but the one for other nodes; empty if they have no TLS
+ * @param peerTls for the port for other nodes; empty if it has no TLS
+ * @param cacheUser user whose rights the clients of the cache protocol have; empty for nobody
+ * @param restoration snapshot file to found the cluster from; only with {@code bootstrap}
+ */
+public record Options(
+    String name,
+    Path dataDir,
+    ListenAddresses listenAddresses,
+    boolean httpMetricsOnly,
+    boolean grpcGateway,
+    AdvertisedAddresses advertisedAddresses,
+    boolean bootstrap,
+    boolean singleNode,
+    List<Address> join,
+    List<Address> initialMembers,
+    boolean exitWhenRemoved,
+    ReplicationSettings replication,
+    Limits limits,
+    Duration watchProgressInterval,
+    AutoCompaction autoCompaction,
+    Optional<MemorySizes> memory,
+    StorageSettings storage,
+    Optional<TlsSettings> clientTls,
+    Optional<TlsSettings> peerTls,
+    LoginSettings login,
+    GuardSettings guards,
+    DamageSettings damage,
+    String cacheUser,
+    String logLevel,
+    LogFormat logFormat,
+    boolean logToStderr,
+    Optional<Restoration> restoration) {
+  public Options {
+    join = List.copyOf(join);
+    initialMembers = List.copyOf(initialMembers);
+  }
+
+  /** Returns one line for the log, with all options that decide how the node behaves. */
+  public String describe() {
+    return "name="
+        + name
+        + " data-dir="
+        + dataDir
+        + " listen-client="
+        + list(listenAddresses.clients())
+        + " listen-peer="
+        + list(listenAddresses.peers())
+        + " listen-http="
+        + list(listenAddresses.allHttp())
+        + (listenAddresses.metrics().isEmpty()
+            ? ""
+            : " listen-metrics=" + list(listenAddresses.metrics()))
+        + (httpMetricsOnly ? " http-metrics-only" : "")
+        + (grpcGateway ? "" : " enable-grpc-gateway=false")
+        + listenAddresses.cache().map(address -> " listen-cache=" + address).orElse("")
+        + listenAddresses.json().map(address -> " listen-json=" + address).orElse("")
+        + " advertise-client="
+        + advertisedAddresses.clientUrl()
+        + " advertise-peer="
+        + advertisedAddresses.peerUrl()
+        + (bootstrap ? " bootstrap" : "")
+        + (singleNode ? " single-node" : "")
+        + restoration
+            .map(
+                from ->
+                    " from-snapshot="
+                        + from.file()
+                        + (from.markCompacted()
+                            ? " bump-revision=" + from.bump() + " mark-compacted"
+                            : ""))
+            .orElse("")
+        + (join.isEmpty() ? "" : " join=" + join)
+        + (initialMembers.isEmpty() ? "" : " initial-members=" + initialMembers)
+        + (exitWhenRemoved ? " exit-when-removed" : "")
+        + " heartbeat-interval="
+        + replication.heartbeatInterval().toMillis()
+        + "ms election-timeout="
+        + replication.electionTimeout().toMillis()
+        + "ms max-request-bytes="
+        + limits.maxRequestBytes()
+        + " max-txn-ops="
+        + limits.maxTxnOps()
+        + " watch-progress-notify-interval="
+        + watchProgressInterval.toMillis()
+        + "ms auto-compaction="
+        + autoCompaction
+        + " quota-backend-bytes="
+        + limits.quotaBytes()
+        + " log-segment-size="
+        + storage.logSegmentBytes()
+        + " log-retention-size="
+        + replication.logRetentionBytes()
+        + memory.map(sizes -> " memory=" + sizes.totalBytes()).orElse("")
+        + " store-cache-size="
+        + storage.storeCacheBytes()
+        + " store-memtable-size="
+        + storage.storeMemtableBytes()
+        + " snapshot-rate="
+        + replication.snapshotBytesPerSecond()
+        + " disk-reserve="
+        + storage.diskReserveBytes()
+        + clientTls.map(tls -> " cert-file=" + tls.own().certificate()).orElse("")
+        + peerTls.map(tls -> " peer-cert-file=" + tls.own().certificate()).orElse("")
+        + (clientTls.or(() -> peerTls).map(TlsSettings::optional).orElse(false)
+            ? " tls-optional"
+            : "")
+        + " auth-token="
+        + (login.jwt() == null ? "simple" : "jwt,sign-method=" + login.jwt().method())
+        + " auth-token-ttl="
+        + login.tokenTtl().toMillis()
+        + "ms bcrypt-cost="
+        + login.bcryptCost()
+        + guards
+        + " corrupt-check-time="
+        + damage.checkInterval().toSeconds()
+        + "s"
+        + (damage.waitWhenDamaged() ? " wait-when-damaged" : "")
+        + (cacheUser.isEmpty() ? "" : " cache-user=" + cacheUser);
+  }
+
+  private static String list(List<Address> addresses) {
+    return addresses.stream().map(Address::toString).collect(Collectors.joining(","));
+  }
+}

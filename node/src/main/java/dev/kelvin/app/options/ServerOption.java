@@ -1,0 +1,348 @@
+package dev.kelvin.app.options;
+
+import dev.kelvin.commandline.Similar;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The options of {@code kelvin server}, each in three spellings: {@code --data-dir}, {@code
+ * KELVIN_DATA_DIR}, {@code kelvin.data-dir}.
+ */
+public enum ServerOption {
+  NAME("name", "NAME", "kelvin", "Name of the node."),
+  DATA_DIR("data-dir", "DIR", "data", "Directory of the log and the store."),
+  LISTEN_CLIENT(
+      "listen-client",
+      "HOST:PORT,...",
+      "127.0.0.1:2379",
+      "Addresses for clients: etcd's gRPC API, and all that the HTTP port has."),
+  LISTEN_PEER(
+      "listen-peer",
+      "HOST:PORT,...",
+      "127.0.0.1:2380",
+      "Addresses for other nodes and kelvin admin."),
+  LISTEN_HTTP(
+      "listen-http",
+      "HOST:PORT,...",
+      "127.0.0.1:2381",
+      "Addresses for the HTTP API, health checks and metrics. Port 0: any free port."),
+  LISTEN_METRICS(
+      "listen-metrics",
+      "HOST:PORT,...",
+      "",
+      "More addresses, only for health checks, metrics and version. Default: none."),
+  HTTP_METRICS_ONLY(
+      "http-metrics-only",
+      "BOOLEAN",
+      "false",
+      "Offer only health checks, metrics and version on the HTTP port, and no keys."),
+  ENABLE_GRPC_GATEWAY(
+      "enable-grpc-gateway",
+      "true|false",
+      "true",
+      "Offer etcd's JSON gateway, /v3/..., on the HTTP port and on the client port."),
+  LISTEN_CACHE(
+      "listen-cache", "HOST:PORT", "", "Address for the binary cache protocol. Default: none."),
+  LISTEN_JSON("listen-json", "HOST:PORT", "", "Address for JSON lines over TCP. Default: none."),
+  ADVERTISE_CLIENT(
+      "advertise-client",
+      "URL",
+      "",
+      "Address at which clients reach this node. Default: --listen-client."),
+  ADVERTISE_PEER(
+      "advertise-peer",
+      "URL",
+      "",
+      "Address at which other nodes reach this node. Default: as in --initial-cluster, or"
+          + " --listen-peer."),
+  BOOTSTRAP(
+      "bootstrap",
+      "BOOLEAN",
+      "false",
+      "Create a new cluster from this node. Its disk must be empty."),
+  JOIN(
+      "join",
+      "HOST:PORT,...",
+      "",
+      "If the disk is empty, join the cluster of these members (peer addresses). A member"
+          + " looks there for others that have moved."),
+  INITIAL_CLUSTER(
+      "initial-cluster",
+      "NAME=URL,...",
+      "",
+      "If the disk is empty, form a new cluster of these nodes, once. They all need the same list"
+          + " of names and peer addresses."),
+  SINGLE_NODE(
+      "single-node",
+      "HOST",
+      "",
+      "Run a cluster of this node alone, for clients on HOST. Create it if the disk is empty."
+          + " No effect with --bootstrap, --join, --initial-cluster or --listen-peer."),
+  EXIT_WHEN_REMOVED(
+      "exit-when-removed",
+      "BOOLEAN",
+      "false",
+      "End the process when the node is removed from its cluster, as etcd does."),
+  CORRUPT_CHECK_TIME(
+      "corrupt-check-time",
+      "DURATION",
+      "6h",
+      "Time between two checks of all files, and of the keys against other members. 0: never."),
+  WAIT_WHEN_DAMAGED(
+      "wait-when-damaged",
+      "BOOLEAN",
+      "false",
+      "With damaged data, start and wait to be replaced. The operator sets this."),
+  FROM_SNAPSHOT(
+      "from-snapshot",
+      "FILE",
+      "",
+      "With --bootstrap: create the cluster from this snapshot (kelvin snapshot save)."),
+  BUMP_REVISION(
+      "bump-revision",
+      "NUMBER",
+      "0",
+      "With --from-snapshot: number of revisions to skip. Needs --mark-compacted."),
+  MARK_COMPACTED(
+      "mark-compacted",
+      "BOOLEAN",
+      "false",
+      "With --bump-revision: mark all revisions up to the new one as compacted."),
+  HEARTBEAT_INTERVAL(
+      "heartbeat-interval", "DURATION", "100ms", "Time between two heartbeats of the leader."),
+  ELECTION_TIMEOUT(
+      "election-timeout",
+      "DURATION",
+      "1s",
+      "Time without a heartbeat after which a new leader is elected."),
+  MAX_REQUEST_BYTES(
+      "max-request-bytes", "SIZE", "1.5MiB", "Largest size of a request that changes data."),
+  MAX_TXN_OPS("max-txn-ops", "NUMBER", "128", "Largest number of operations in a transaction."),
+  WATCH_PROGRESS_NOTIFY_INTERVAL(
+      "watch-progress-notify-interval",
+      "DURATION",
+      "10m",
+      "Time between two progress notifications of a watch without events."),
+  AUTO_COMPACTION_MODE(
+      "auto-compaction-mode",
+      "MODE",
+      "periodic",
+      "What automatic compaction keeps: a time (periodic) or revisions (revision)."),
+  AUTO_COMPACTION_RETENTION(
+      "auto-compaction-retention",
+      "DURATION|NUMBER",
+      "0",
+      "History that automatic compaction keeps: 1h30m, hours, or revisions. 0: all."),
+  QUOTA_BACKEND_BYTES(
+      "quota-backend-bytes",
+      "SIZE",
+      "0",
+      "Space quota of the store. Beyond it, the alarm NOSPACE is raised. 0: no quota."),
+  LOG_SEGMENT_SIZE("log-segment-size", "SIZE", "64MiB", "Size of one file of the Raft log."),
+  LOG_RETENTION_SIZE(
+      "log-retention-size",
+      "SIZE",
+      "256MiB",
+      "Largest size of the Raft log that is kept for members that lag."),
+  MEMORY(
+      "memory",
+      "SIZE",
+      "auto",
+      "Memory of the node, for its heap and its caches. With auto, they follow the container or the machine."),
+  STORE_CACHE_SIZE(
+      "store-cache-size",
+      "SIZE",
+      "auto",
+      "Memory for blocks read from the store. Current values take as much again of the Java heap, but at most a quarter of it."),
+  STORE_MEMTABLE_SIZE(
+      "store-memtable-size", "SIZE", "auto", "Memory for data that the store has not flushed."),
+  SNAPSHOT_RATE(
+      "snapshot-rate",
+      "SIZE",
+      "100MiB",
+      "Largest number of bytes a second for each snapshot to another member."),
+  DISK_RESERVE(
+      "disk-reserve",
+      "SIZE",
+      "256MiB",
+      "Free space for deletes and compaction. With less, writes that add data are refused."),
+  CERT_FILE(
+      "cert-file", "FILE", "", "Certificate for clients, with its chain, in PEM. Turns TLS on."),
+  KEY_FILE("key-file", "FILE", "", "Private key of --cert-file, in PEM."),
+  TRUSTED_CA_FILE(
+      "trusted-ca-file",
+      "FILE",
+      "",
+      "CAs of clients, in PEM. Each client then needs a certificate of one of them."),
+  CLIENT_CERT_AUTH(
+      "client-cert-auth",
+      "BOOLEAN",
+      "",
+      "Whether the certificate of a client names its user. Default: true with --trusted-ca-file."),
+  CLIENT_CRL_FILE("client-crl-file", "FILE", "", "List of revoked certificates of clients."),
+  CLIENT_CERT_ALLOWED_CN(
+      "client-cert-allowed-cn", "NAME,...", "", "Common names that clients may have."),
+  CLIENT_CERT_ALLOWED_HOSTNAME(
+      "client-cert-allowed-hostname",
+      "NAME,...",
+      "",
+      "Host names of which certificates of clients must have one."),
+  AUTO_TLS(
+      "auto-tls",
+      "BOOLEAN",
+      "false",
+      "Without --cert-file: use TLS with a certificate that the node makes for itself."),
+  PEER_CERT_FILE("peer-cert-file", "FILE", "", "Like --cert-file, for other nodes and admin."),
+  PEER_KEY_FILE("peer-key-file", "FILE", "", "Private key of --peer-cert-file, in PEM."),
+  PEER_TRUSTED_CA_FILE(
+      "peer-trusted-ca-file",
+      "FILE",
+      "",
+      "CAs of other nodes, in PEM. Whoever connects needs a certificate of one of them."),
+  PEER_CLIENT_CERT_AUTH(
+      "peer-client-cert-auth",
+      "BOOLEAN",
+      "false",
+      "Require certificates of nodes. --peer-trusted-ca-file does so, too, and is needed."),
+  PEER_CLIENT_CERT_FILE(
+      "peer-client-cert-file",
+      "FILE",
+      "",
+      "Certificate to show to other nodes. Default: --peer-cert-file."),
+  PEER_CLIENT_KEY_FILE(
+      "peer-client-key-file", "FILE", "", "Private key of --peer-client-cert-file, in PEM."),
+  PEER_CRL_FILE("peer-crl-file", "FILE", "", "List of revoked certificates of other nodes."),
+  PEER_CERT_ALLOWED_CN(
+      "peer-cert-allowed-cn", "NAME,...", "", "Common names that other nodes may have."),
+  PEER_CERT_ALLOWED_HOSTNAME(
+      "peer-cert-allowed-hostname",
+      "NAME,...",
+      "",
+      "Host names of which certificates of other nodes must have one."),
+  PEER_SKIP_CLIENT_SAN_VERIFICATION(
+      "peer-skip-client-san-verification",
+      "true|false",
+      "true",
+      "false: Other nodes must connect from an address for which their certificate is."),
+  PEER_AUTO_TLS(
+      "peer-auto-tls",
+      "BOOLEAN",
+      "false",
+      "Like --auto-tls, for other nodes. They do not check each other's certificates."),
+  SELF_SIGNED_CERT_VALIDITY(
+      "self-signed-cert-validity",
+      "YEARS",
+      "1",
+      "Time for which certificates of --auto-tls and --peer-auto-tls are valid."),
+  TLS_MIN_VERSION("tls-min-version", "VERSION", "TLS1.2", "Lowest version: TLS1.2 or TLS1.3."),
+  TLS_MAX_VERSION("tls-max-version", "VERSION", "TLS1.3", "Highest version."),
+  CIPHER_SUITES(
+      "cipher-suites", "NAME,...", "", "Cipher suites, the best first. Default: modern ones."),
+  TLS_OPTIONAL(
+      "tls-optional",
+      "BOOLEAN",
+      "false",
+      "Also take connections without TLS, while a cluster changes to it or from it."),
+  AUTH_TOKEN(
+      "auth-token",
+      "TYPE",
+      "simple",
+      "Tokens for users: simple, or jwt,sign-method=RS256,priv-key=FILE as in etcd."),
+  AUTH_TOKEN_TTL(
+      "auth-token-ttl",
+      "DURATION",
+      "300s",
+      "Time for which a simple token is valid after its last use."),
+  BCRYPT_COST("bcrypt-cost", "NUMBER", "10", "Cost of the hashes of new passwords, 4 to 31."),
+  ROOT_PASSWORD_FILE(
+      "root-password-file",
+      "FILE",
+      "",
+      "Serve no client until authentication is on, and switch it on with this password for root."),
+  ROOT_PASSWORD(
+      "root-password",
+      "PASSWORD",
+      "",
+      "The same without a file. Use its variable, because others can see arguments."),
+  PEER_TOKEN_FILE(
+      "peer-token-file",
+      "FILE",
+      "",
+      "File with a secret that counts as a node's certificate for joins and kelvin admin."),
+  PEER_OPEN(
+      "peer-open",
+      "BOOLEAN",
+      "false",
+      "Let everybody join and use kelvin admin, although authentication is on."),
+  CACHE_USER(
+      "cache-user",
+      "NAME",
+      "",
+      "User whose rights the clients of --listen-cache have while authentication is on."),
+  LOG_LEVEL("log-level", "LEVEL", "info", "error, warn, info, debug or trace."),
+  LOG_FORMAT(
+      "log-format",
+      "FORMAT",
+      "text",
+      "Format of log lines: text, json, or etcd (JSON with etcd's field names)."),
+  LOG_JSON("log-json", "BOOLEAN", "false", "The same as --log-format=json."),
+  LOG_OUTPUT("log-output", "OUTPUT", "stdout", "Where log lines are written: stdout or stderr.");
+
+  private final String key;
+  private final String form;
+  private final String standard;
+  private final String help;
+
+  ServerOption(String key, String form, String standard, String help) {
+    this.key = key;
+    this.form = form;
+    this.standard = standard;
+    this.help = help;
+  }
+
+  /** Returns the name on the command line, without the dashes in front. */
+  String key() {
+    return key;
+  }
+
+  /** Returns the placeholder for the value in the help text. */
+  public String form() {
+    return form;
+  }
+
+  /** Returns the default value; empty for none. */
+  public String standard() {
+    return standard;
+  }
+
+  public String help() {
+    return help;
+  }
+
+  public boolean flag() {
+    return form.equals("BOOLEAN");
+  }
+
+  public String option() {
+    return "--" + key;
+  }
+
+  public String variable() {
+    return "KELVIN_" + key.toUpperCase(Locale.ROOT).replace('-', '_');
+  }
+
+  public String property() {
+    return "kelvin." + key;
+  }
+
+  static Optional<ServerOption> byKey(String key) {
+    return Arrays.stream(values()).filter(s -> s.key.equals(key)).findFirst();
+  }
+
+  /** Returns the option with the most similar key, if any is similar. */
+  static Optional<ServerOption> like(String key) {
+    var keys = Arrays.stream(values()).map(ServerOption::key).toList();
+    return Similar.closest(key, keys).flatMap(ServerOption::byKey);
+  }
+}

@@ -1,0 +1,111 @@
+package dev.kelvin.app.server;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import dev.kelvin.runtime.Node;
+import dev.kelvin.task.PeriodicTask;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.concurrent.Executors;
+import java.util.function.LongSupplier;
+
+/**
+ * Gives the memory that a burst of requests took back to the system, when the burst is over. The
+ * JVM's parallel collector shrinks the heap only in a full collection, and the store frees its
+ * memtables only in a flush. A quiet node has no reason for either. The number of collections tells
+ * how busy the node is.
+ */
+final class MemoryTrimmer {
+  private static final long PERIOD_MILLIS = 15_000;
+
+  /** From this number of collections in a period on, the node is busy. */
+  private static final int BUSY = 5;
+
+  /** Up to this number, it is quiet. */
+  private static final int QUIET = 1;
+
+  /** With more than this in use, the pause of a full collection could cause an election. */
+  private static final long MAX_USED_BYTES = 512 << 20;
+
+  /**
+   * A heap that has grown less since it was trimmed is not worth the pause of a full collection.
+   */
+  private static final long MIN_GROWTH_BYTES = 16 << 20;
+
+  /** A larger heap is worth it anyway: what kept it large may have become garbage. */
+  private static final long MAX_KEPT_BYTES = 128 << 20;
+
+  private final LongSupplier collections;
+  private final LongSupplier heapBytes;
+  private final Runnable trimStore;
+  private final Runnable trimHeap;
+  private long counted;
+  private boolean burst;
+  private long trimmedBytes;
+
+  /**
+   * @param collections tells the number of collections since the start
+   * @param heapBytes tells the size of the heap, including its free space
+   */
+  MemoryTrimmer(
+      LongSupplier collections, LongSupplier heapBytes, Runnable trimStore, Runnable trimHeap) {
+    this.collections = collections;
+    this.heapBytes = heapBytes;
+    this.trimStore = trimStore;
+    this.trimHeap = trimHeap;
+    counted = collections.getAsLong();
+  }
+
+  /** Looks after the memory until the process ends. */
+  static void start(Node node) {
+    var trimmer =
+        new MemoryTrimmer(
+            MemoryTrimmer::collections,
+            Runtime.getRuntime()::totalMemory,
+            node::trimMemory,
+            MemoryTrimmer::collect);
+    var thread = Thread.ofPlatform().name("kelvin-memory").daemon().factory();
+    PeriodicTask.start(
+        Executors.newSingleThreadScheduledExecutor(thread),
+        PERIOD_MILLIS,
+        "The look at the memory",
+        trimmer::look);
+  }
+
+  /** Called at the end of each period. */
+  void look() {
+    long recent = collections.getAsLong() - counted;
+    counted += recent;
+    if (recent >= BUSY) {
+      burst = true;
+    } else if (burst && recent <= QUIET) {
+      burst = false;
+      trimStore.run();
+      if (heapBytes.getAsLong() > Math.min(trimmedBytes + MIN_GROWTH_BYTES, MAX_KEPT_BYTES)) {
+        trimHeap.run();
+        trimmedBytes = heapBytes.getAsLong();
+      }
+    }
+  }
+
+  private static long collections() {
+    return ManagementFactory.getGarbageCollectorMXBeans().stream()
+        .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+        .sum();
+  }
+
+  /** The limit for free heap holds only for this collection. Under load it would cause more. */
+  private static void collect() {
+    var runtime = Runtime.getRuntime();
+    if (runtime.totalMemory() - runtime.freeMemory() > MAX_USED_BYTES) {
+      return;
+    }
+    var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    var least = jvm.getVMOption("MinHeapFreeRatio");
+    var most = jvm.getVMOption("MaxHeapFreeRatio");
+    jvm.setVMOption(least.getName(), "10");
+    jvm.setVMOption(most.getName(), "30");
+    System.gc();
+    jvm.setVMOption(most.getName(), most.getValue());
+    jvm.setVMOption(least.getName(), least.getValue());
+  }
+}

@@ -1,0 +1,2 @@
+/** Starts the node and its servers, and stops them. */
+package dev.kelvin.app.server;

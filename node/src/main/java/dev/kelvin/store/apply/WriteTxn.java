@@ -1,0 +1,86 @@
+package dev.kelvin.store.apply;
+
+import com.google.protobuf.ByteString;
+import dev.kelvin.store.model.Version;
+import dev.kelvin.store.scan.Source;
+import java.util.function.BiConsumer;
+
+/**
+ * The state that commands read and write while they are executed. They see their own changes. Used
+ * by the applying thread.
+ */
+abstract class WriteTxn implements Source {
+  private long revision;
+  private long compact;
+
+  WriteTxn(long revision, long compact) {
+    this.revision = revision;
+    this.compact = compact;
+  }
+
+  /** Returns the revision before the current command. */
+  @Override
+  public final long revision() {
+    return revision;
+  }
+
+  final void revision(long now) {
+    revision = now;
+  }
+
+  @Override
+  public final long compact() {
+    return compact;
+  }
+
+  final void compact(long now) {
+    compact = now;
+  }
+
+  /** Returns the newest version of a key, or null if the key does not exist. */
+  final Version current(ByteString key) {
+    return at(key, Long.MAX_VALUE);
+  }
+
+  /**
+   * Called before a command deletes a range.
+   *
+   * @throws LargeCommandException if the changes are too large for one batch; the command must not
+   *     have written anything before
+   */
+  abstract void admitRange(ByteString from, ByteString end);
+
+  /**
+   * As {@link #admitRange}, for bytes that a command is about to write but that are not in its
+   * entry.
+   */
+  abstract void admit(long bytes);
+
+  /**
+   * Visits the keys of a lease and their versions, in order. Throws {@link LargeCommandException}
+   * as {@link #admitRange} does.
+   */
+  abstract void leaseKeys(long lease, BiConsumer<ByteString, Version> visitor);
+
+  /**
+   * Writes a version of a key.
+   *
+   * @param previous version that is replaced; null if the key does not exist
+   */
+  abstract void write(ByteString key, Version version, Version previous);
+
+  /** Updates what is kept in memory. Called when the changes are in the database. */
+  abstract void publish();
+
+  /**
+   * Thrown when a command changes more than one batch can hold. The command has not changed
+   * anything yet.
+   */
+  static final class LargeCommandException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    LargeCommandException() {
+      super("to be written in parts", null, false, false);
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** Applies the entries of the log, and publishes their changes. */
+package dev.kelvin.store.apply;

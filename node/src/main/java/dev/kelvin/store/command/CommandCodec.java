@@ -1,0 +1,146 @@
+package dev.kelvin.store.command;
+
+import com.google.protobuf.UnsafeByteOperations;
+import dev.kelvin.auth.Principal;
+import dev.kelvin.store.model.UnknownFormatException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Encodes and decodes the data of log entries. {@link Command} describes the layout.
+ *
+ * <p>Stateless. The members of a cluster may run different releases, so each entry is written in
+ * the oldest version that can express it ({@link #version}). A cluster without users and roles has
+ * only entries of version 1.
+ */
+public final class CommandCodec {
+  /** The newest format version that this release reads. */
+  public static final int CURRENT = 2;
+
+  /** The first format version with users and roles. */
+  public static final int USERS = 2;
+
+  private static final int EXTENSION = 26;
+  private static final int HEADER = EXTENSION + 2;
+  private static final byte[] NONE = {};
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+  private static final CommandCodec STANDARD = new CommandCodec(CURRENT);
+  private static final CommandKind[] KINDS = kinds();
+
+  private final int newest;
+
+  /**
+   * @param newest the newest version that {@link #decode} takes, up to {@link #CURRENT}
+   */
+  public CommandCodec(int newest) {
+    this.newest = newest;
+  }
+
+  /** The codec of this release. */
+  public static CommandCodec standard() {
+    return STANDARD;
+  }
+
+  /** Returns the format version in which a command is written. */
+  public static int version(CommandKind kind, Principal client) {
+    return kind == CommandKind.AUTH || !client.isNobody() ? USERS : 1;
+  }
+
+  /** Encodes the data of an entry that a node proposes on its own behalf. */
+  public byte[] encode(
+      CommandKind kind, long origin, long incarnation, long request, byte[] payload) {
+    return encode(kind, origin, incarnation, request, Principal.NOBODY, payload);
+  }
+
+  /** Encodes an entry's data. */
+  public byte[] encode(
+      CommandKind kind,
+      long origin,
+      long incarnation,
+      long request,
+      Principal client,
+      byte[] payload) {
+    int version = version(kind, client);
+    var extension = version == 1 ? NONE : extension(client);
+    var data = new byte[HEADER + extension.length + payload.length];
+    data[0] = (byte) version;
+    data[1] = (byte) kind.code();
+    LONG.set(data, 2, origin);
+    LONG.set(data, 10, incarnation);
+    LONG.set(data, 18, request);
+    data[EXTENSION] = (byte) (extension.length >> 8);
+    data[EXTENSION + 1] = (byte) extension.length;
+    System.arraycopy(extension, 0, data, HEADER, extension.length);
+    System.arraycopy(payload, 0, data, HEADER + extension.length, payload.length);
+    return data;
+  }
+
+  private static byte[] extension(Principal client) {
+    var user = client.user().getBytes(StandardCharsets.UTF_8);
+    var extension = new byte[Long.BYTES + user.length];
+    if (extension.length > 0xffff) {
+      throw new IllegalArgumentException("name of a user with " + user.length + " bytes");
+    }
+    LONG.set(extension, 0, client.revision());
+    System.arraycopy(user, 0, extension, Long.BYTES, user.length);
+    return extension;
+  }
+
+  /**
+   * @throws UnknownFormatException for a version or kind that this codec does not read
+   */
+  public Command decode(byte[] data) {
+    if (data.length < HEADER) {
+      throw new UnknownFormatException("entry of " + data.length + " bytes has no command header");
+    }
+    int version = data[0] & 0xff;
+    if (version < 1 || version > newest) {
+      throw new UnknownFormatException(
+          "entry of format version " + version + UnknownFormatException.REMEDY);
+    }
+    var kind = KINDS[data[1] & 0xff];
+    if (kind == null) {
+      throw new UnknownFormatException(
+          "entry with a command of kind " + (data[1] & 0xff) + UnknownFormatException.REMEDY);
+    }
+    int payload = HEADER + ((data[EXTENSION] & 0xff) << 8 | data[EXTENSION + 1] & 0xff);
+    if (payload > data.length || version > 1 && payload < HEADER + Long.BYTES) {
+      throw new UnknownFormatException("command header does not fit its entry");
+    }
+    return new Command(
+        version,
+        kind,
+        (long) LONG.get(data, 2),
+        (long) LONG.get(data, 10),
+        (long) LONG.get(data, 18),
+        version == 1 ? Principal.NOBODY : client(data, payload),
+        UnsafeByteOperations.unsafeWrap(data, payload, data.length - payload));
+  }
+
+  static boolean hasKind(byte[] data, CommandKind kind) {
+    return data.length >= HEADER && data[1] == kind.code();
+  }
+
+  /** Returns a copy of the payload of an entry that this release has encoded. */
+  public static byte[] payload(byte[] data) {
+    return STANDARD.decode(data).payload().toByteArray();
+  }
+
+  private static Principal client(byte[] data, int payload) {
+    int user = HEADER + Long.BYTES;
+    return new Principal(
+        new String(data, user, payload - user, StandardCharsets.UTF_8),
+        (long) LONG.get(data, HEADER));
+  }
+
+  private static CommandKind[] kinds() {
+    var kinds = new CommandKind[256];
+    for (var kind : CommandKind.values()) {
+      kinds[kind.code()] = kind;
+    }
+    return kinds;
+  }
+}

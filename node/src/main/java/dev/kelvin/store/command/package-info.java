@@ -1,0 +1,2 @@
+/** The commands in the log, and their encodings. */
+package dev.kelvin.store.command;

@@ -1,0 +1,2 @@
+/** Ranges and compares, by etcd's rules. */
+package dev.kelvin.store.read;

@@ -1,0 +1,325 @@
+package dev.kelvin.store.rocks;
+
+import dev.kelvin.memory.ThreadCounts;
+import dev.kelvin.store.model.NoSpaceException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.Cache;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompactionOptionsUniversal;
+import org.rocksdb.CompactionStyle;
+import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
+import org.rocksdb.Env;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.IndexType;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
+import org.rocksdb.TablePropertiesCollectorFactory;
+import org.rocksdb.WriteBufferManager;
+import org.rocksdb.WriteOptions;
+
+/**
+ * An open RocksDB database with all native objects that belong to it. The process crashes if a
+ * native object is used after it was closed. Therefore all uses are counted, and {@link #retire}
+ * waits for the last one to end.
+ */
+public class Database {
+  private static final long RETIRED = 1L << 62;
+  private static final long LOG_BYTES = 4 << 20;
+  private static final long MANIFEST_BYTES = 16 << 20;
+
+  /** Version of RocksDB's table files. It is the highest that Kelvin's first release can read. */
+  private static final int TABLE_FORMAT = 7;
+
+  private static final byte[] EVENTS = "events".getBytes(StandardCharsets.US_ASCII);
+
+  static {
+    RocksDB.loadLibrary();
+  }
+
+  private final String path;
+  private final Cache cache;
+  private final WriteBufferManager memtables;
+  private final BloomFilter bloom;
+  private final TablePropertiesCollectorFactory tombstones;
+  private final DBOptions options;
+  private final ColumnFamilyOptions rowOptions;
+  private final ColumnFamilyOptions eventOptions;
+  private final CompactionOptionsUniversal moving;
+  private final WriteOptions noWal = new WriteOptions().setDisableWAL(true);
+  private final List<ColumnFamilyHandle> families = new ArrayList<>();
+  private final SpaceReclaimer reclaim = new SpaceReclaimer();
+  private final RocksDB db;
+
+  private final AtomicLong uses = new AtomicLong();
+  private final CountDownLatch unused = new CountDownLatch(1);
+
+  private volatile boolean flushDue;
+
+  protected Database(Env env, String path, StoreConfig config, boolean create)
+      throws RocksDBException {
+    this.path = path;
+    cache = new LRUCache(config.cacheBytes() + config.memtableBytes());
+    memtables = new WriteBufferManager(config.memtableBytes(), cache);
+    bloom = new BloomFilter(10);
+    // RocksDB soon compacts files that consist mostly of tombstones, because scans have to skip
+    // these.
+    tombstones =
+        TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(4096, 2048, 0.5);
+    options =
+        new DBOptions()
+            .setEnv(env)
+            .setCreateIfMissing(create)
+            .setCreateMissingColumnFamilies(create)
+            // RocksDB's write-ahead log is off. So the column families are consistent after a crash
+            // only if they are flushed together.
+            .setAtomicFlush(true)
+            .setWriteBufferManager(memtables)
+            .setRateLimiter(reclaim.rate())
+            // Almost all writes come from the applying thread, so concurrent writes would gain
+            // nothing.
+            .setAllowConcurrentMemtableWrite(false)
+            .setMaxBackgroundJobs(ThreadCounts.PROCESS.storeJobs())
+            .setMaxOpenFiles(512)
+            // By default, RocksDB's info log grows without limit, and its manifest up to 1 GiB.
+            .setKeepLogFileNum(2)
+            .setMaxLogFileSize(LOG_BYTES)
+            .setMaxManifestFileSize(MANIFEST_BYTES)
+            .setStatsDumpPeriodSec(0)
+            .setStatsPersistPeriodSec(0)
+            .setAvoidFlushDuringShutdown(!config.automatic());
+    rowOptions = family(config);
+    eventOptions = family(config);
+    // Events are written in the order of their keys, so their files do not overlap. RocksDB can
+    // move such files instead of rewriting them.
+    moving = new CompactionOptionsUniversal().setAllowTrivialMove(true);
+    eventOptions.setCompactionOptionsUniversal(moving);
+    try {
+      db =
+          RocksDB.open(
+              options,
+              path,
+              List.of(
+                  new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, rowOptions),
+                  new ColumnFamilyDescriptor(EVENTS, eventOptions)),
+              families);
+    } catch (RocksDBException e) {
+      closeCompanions();
+      throw e;
+    }
+  }
+
+  /**
+   * Options of one column family. They are copied from {@link Options}, which has setters that
+   * {@link ColumnFamilyOptions} lacks.
+   */
+  private ColumnFamilyOptions family(StoreConfig config) {
+    var table =
+        new BlockBasedTableConfig()
+            // RocksDB's default rises with its releases, and older releases cannot read newer
+            // files.
+            .setFormatVersion(TABLE_FORMAT)
+            .setBlockCache(cache)
+            // Index and filter blocks are in the block cache, so its limit includes them. They are
+            // partitioned: if the cache is too small, a large file's whole index or filter would be
+            // read again for every key.
+            .setCacheIndexAndFilterBlocks(true)
+            .setCacheIndexAndFilterBlocksWithHighPriority(true)
+            .setIndexType(IndexType.kTwoLevelIndexSearch)
+            .setPartitionFilters(true)
+            .setPinTopLevelIndexAndFilter(true)
+            .setPinL0FilterAndIndexBlocksInCache(true)
+            .setFilterPolicy(bloom)
+            .setWholeKeyFiltering(true)
+            .setBlockSize(4 << 10);
+    try (var family = new Options()) {
+      family
+          .setWriteBufferSize(
+              config.automatic()
+                  ? Math.max(1 << 20, config.memtableBytes() / 2)
+                  : config.memtableBytes())
+          .setMaxWriteBufferNumber(4)
+          .setLevel0FileNumCompactionTrigger(8)
+          // New data are soon rewritten by a compaction. Only data in the last level stay long
+          // enough to be worth compressing.
+          .setCompressionType(CompressionType.NO_COMPRESSION)
+          .setBottommostCompressionType(CompressionType.LZ4_COMPRESSION)
+          .setDisableAutoCompactions(!config.automatic())
+          // Each flushed file spans all keys. Leveled compaction would rewrite most of the next
+          // level after each flush. Universal compaction writes half as much.
+          .setCompactionStyle(CompactionStyle.UNIVERSAL)
+          .setTableFormatConfig(table);
+      family.setTablePropertiesCollectorFactory(List.of(tombstones));
+      return new ColumnFamilyOptions(family);
+    }
+  }
+
+  public static Database open(Env env, String path, StoreConfig config, boolean create)
+      throws RocksDBException {
+    return new Database(env, path, config, create);
+  }
+
+  public String path() {
+    return path;
+  }
+
+  /** May be used only between {@link #acquire} and {@link #release}. */
+  public RocksDB db() {
+    return db;
+  }
+
+  /** Column family of the events. All other rows are in the default one. */
+  public ColumnFamilyHandle events() {
+    return families.getLast();
+  }
+
+  /** Whether {@link #retire} was called. It may still be waiting for uses to end. */
+  public boolean retired() {
+    return uses.get() >= RETIRED;
+  }
+
+  /**
+   * Begins a use, which must end with {@link #release}. Returns false if the database is retired.
+   */
+  public boolean acquire() {
+    while (true) {
+      long now = uses.get();
+      if (now >= RETIRED) {
+        return false;
+      }
+      if (uses.compareAndSet(now, now + 1)) {
+        return true;
+      }
+    }
+  }
+
+  public void release() {
+    if (uses.decrementAndGet() == RETIRED) {
+      unused.countDown();
+    }
+  }
+
+  /**
+   * Converts the exception of a failed write. A full disk has its own exception, because the caller
+   * can wait for space and try again.
+   */
+  public static RuntimeException failure(RocksDBException e) {
+    var status = e.getStatus();
+    return status != null && status.getSubCode() == Status.SubCode.NoSpace
+        ? new NoSpaceException(e)
+        : new StoreException(e);
+  }
+
+  /** Whether a read has ended at a limit that its options set. */
+  public static boolean isIncomplete(RocksDBException e) {
+    return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete;
+  }
+
+  /**
+   * @throws NoSpaceException if a background flush found the disk full and RocksDB has not
+   *     recovered from this yet. Nothing is written then.
+   */
+  public void write(RowBatch rows) {
+    try {
+      rows.writeTo(db, noWal);
+    } catch (RocksDBException e) {
+      throw failure(e);
+    }
+  }
+
+  public byte[] get(byte[] row) {
+    try {
+      return db.get(row);
+    } catch (RocksDBException e) {
+      throw new StoreException(e);
+    }
+  }
+
+  /** Asks the store's housekeeping to {@link #flush}. */
+  public void requestFlush() {
+    flushDue = true;
+  }
+
+  public boolean flushDue() {
+    return flushDue;
+  }
+
+  public void flush() {
+    flushDue = false;
+    try (var wait = new FlushOptions().setWaitForFlush(true)) {
+      db.flush(wait, families);
+    } catch (RocksDBException e) {
+      throw failure(e);
+    }
+  }
+
+  /**
+   * Like {@link SpaceReclaimer#run}, but ends early if the database is retired.
+   *
+   * @return false if it ended early
+   */
+  public boolean reclaim() {
+    return reclaim.run(db, families);
+  }
+
+  /** Sum of a RocksDB property over the column families. */
+  public long property(String name) {
+    try {
+      return db.getAggregatedLongProperty(name);
+    } catch (RocksDBException e) {
+      throw new StoreException(e);
+    }
+  }
+
+  /** Refuses new uses, waits until the current ones have ended, and closes the database. */
+  public void retire() {
+    long users = uses.getAndAdd(RETIRED);
+    reclaim.cancel();
+    if (users != 0) {
+      boolean interrupted = false;
+      while (true) {
+        try {
+          unused.await();
+          break;
+        } catch (InterruptedException e) {
+          interrupted = true;
+        }
+      }
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+    close();
+  }
+
+  /** Called once, when nobody uses the database any more. */
+  protected void close() {
+    families.forEach(ColumnFamilyHandle::close);
+    db.close();
+    closeCompanions();
+  }
+
+  private void closeCompanions() {
+    noWal.close();
+    options.close();
+    rowOptions.close();
+    eventOptions.close();
+    moving.close();
+    tombstones.close();
+    bloom.close();
+    memtables.close();
+    reclaim.close();
+    cache.close();
+  }
+}

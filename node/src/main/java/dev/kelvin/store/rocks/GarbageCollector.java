@@ -1,0 +1,148 @@
+package dev.kelvin.store.rocks;
+
+import dev.kelvin.store.model.StoreMeter;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+
+/**
+ * Removes the rows that a compaction has made unreachable, in small pieces. It reads only the
+ * events between the previous compaction and this one, because each event names the version that it
+ * replaced. A tombstone also removes itself. But a tombstone at the compacted revision itself stays
+ * until the next compaction, because a watch can still start from that revision.
+ *
+ * <p>The progress is in a row of its own, which is written together with the removals. The applying
+ * thread never writes the rows that are changed here. Only one thread at a time may call {@link
+ * #piece}.
+ */
+public final class GarbageCollector {
+  private static final byte[] ROW = RowFormat.meta("physical");
+
+  /** A piece ends when its removals have this size. Each removal contains the whole key. */
+  private static final int PIECE_BYTES = 1 << 20;
+
+  private final Database database;
+  private final int events;
+  private final StoreMeter meter;
+
+  /** Buffer for the beginning of an event. Most keys fit into it. */
+  private final byte[] start = new byte[RowFormat.EVENT_HEADER + 256];
+
+  /** Revision of the last compaction whose rows are all removed. */
+  private volatile long done;
+
+  /**
+   * Revision of the compaction whose rows are being removed; equals {@link #done} if there is none.
+   */
+  private long target;
+
+  private long nextMod;
+  private int nextSub;
+
+  /**
+   * @param events maximum number of events that one piece reads
+   */
+  public GarbageCollector(Database database, int events, StoreMeter meter) {
+    this.database = database;
+    this.events = events;
+    this.meter = meter;
+    var row = database.get(ROW);
+    if (row != null) {
+      var bytes = ByteBuffer.wrap(row);
+      done = bytes.getLong();
+      target = bytes.getLong();
+      nextMod = bytes.getLong();
+      nextSub = bytes.getInt();
+    }
+  }
+
+  public long done() {
+    return done;
+  }
+
+  /**
+   * Removes one piece of what a compaction made unreachable. Readers must already see this
+   * compaction.
+   */
+  public void piece(long compact) {
+    if (target == done) {
+      target = compact;
+      nextMod = done;
+      nextSub = 0;
+    }
+    boolean finished = false;
+    long mod = nextMod;
+    int sub = nextSub;
+    int removed = 0;
+    var batch = new RowBatch(database.events());
+    try (var end = new Slice(RowFormat.event(target + 1, 0));
+        var options = new ReadOptions().setIterateUpperBound(end).setFillCache(false);
+        var iterator = database.db().newIterator(database.events(), options)) {
+      iterator.seek(RowFormat.event(nextMod, nextSub));
+      for (int i = 0;
+          i < events && batch.size() < PIECE_BYTES && iterator.isValid();
+          i++, iterator.next()) {
+        var row = iterator.key();
+        removed += remove(batch, RowFormat.event(row, head(iterator)));
+        mod = RowFormat.eventMod(row);
+        sub = RowFormat.eventSub(row) + 1;
+      }
+      iterator.status();
+      finished = !iterator.isValid();
+      long reached = finished ? target : done;
+      batch.put(
+          ROW,
+          ByteBuffer.allocate(28)
+              .putLong(reached)
+              .putLong(target)
+              .putLong(mod)
+              .putInt(sub)
+              .array());
+      database.write(batch);
+    } catch (RocksDBException e) {
+      throw new StoreException(e);
+    }
+    // The progress changes only after the write. If the disk was full, the next call repeats this
+    // piece.
+    nextMod = mod;
+    nextSub = sub;
+    for (int i = 0; i < removed; i++) {
+      meter.removedVersion();
+    }
+    if (finished) {
+      done = target;
+    }
+  }
+
+  /** Returns the row of an event without the value, which can be long. */
+  private byte[] head(RocksIterator iterator) {
+    int length = iterator.value(start);
+    var head = Arrays.copyOf(start, length - RowFormat.eventPayloadSize(start, length));
+    if (head.length > start.length) {
+      iterator.value(head);
+    }
+    return head;
+  }
+
+  /** Returns the number of versions that are removed. */
+  private int remove(RowBatch batch, RowFormat.Event event) {
+    int removed = 0;
+    var prefix = RowFormat.historyPrefix(event.key());
+    var version = event.version();
+    // The previous compaction has removed what the events at its own revision replaced.
+    if (event.previousMod() != 0 && version.mod() > done) {
+      removed++;
+      batch.delete(RowFormat.history(prefix, event.previousMod(), event.previousSub()));
+      batch.deleteEvent(RowFormat.event(event.previousMod(), event.previousSub()));
+    }
+    if (version.deleted() && version.mod() < target) {
+      removed++;
+      batch.delete(RowFormat.history(prefix, version.mod(), version.sub()));
+      batch.deleteEvent(RowFormat.event(version.mod(), version.sub()));
+    }
+    return removed;
+  }
+}

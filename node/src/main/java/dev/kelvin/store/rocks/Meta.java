@@ -1,0 +1,114 @@
+package dev.kelvin.store.rocks;
+
+import dev.kelvin.store.command.MemberBytes;
+import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.Position;
+import dev.kelvin.store.model.UnknownFormatException;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/**
+ * The state of the store as a whole after its last batch. It is one row, which every batch writes.
+ *
+ * @param applied last log entry that was applied
+ * @param revision current revision, from 1
+ * @param compact revision of the last compaction; -1 before the first, because 0 can be compacted
+ * @param indexed whether the rows of newest versions and of leases' keys include the current
+ *     revision; until they do, readers must use the history
+ * @param users whether the cluster has ever had users or roles
+ */
+public record Meta(
+    Position applied,
+    long revision,
+    long compact,
+    ClusterState cluster,
+    boolean indexed,
+    boolean users) {
+  public static final byte[] ROW = RowFormat.meta("state");
+  static final Meta START = new Meta(Position.START, 1, -1, ClusterState.EMPTY);
+
+  /** Format of the row in a store that needs no other one. */
+  private static final int PLAIN = 1;
+
+  /**
+   * Format of the row while the rows of a large revision are being indexed. A build that does not
+   * know this format must not read these rows.
+   */
+  private static final int UNINDEXED = 2;
+
+  /**
+   * Added to the format in a store with users or roles. A build that does not know them must not
+   * open this store, because it would let everybody in.
+   */
+  private static final int USERS = 2;
+
+  /** The newest format that this build reads. */
+  static final int NEWEST = UNINDEXED + USERS;
+
+  public Meta(Position applied, long revision, long compact, ClusterState cluster) {
+    this(applied, revision, compact, cluster, true, false);
+  }
+
+  public Meta withIndexed(boolean now) {
+    return new Meta(applied, revision, compact, cluster, now, users);
+  }
+
+  /** Returns the format of the row, which is also that of the whole store. */
+  public int format() {
+    return (indexed ? PLAIN : UNINDEXED) + (users ? USERS : 0);
+  }
+
+  /**
+   * @throws UnknownFormatException if this build does not read a store of this format
+   */
+  public static void check(int format) {
+    if (format < PLAIN || format > NEWEST) {
+      throw new UnknownFormatException(
+          "store of format %d, this build reads up to %d%s"
+              .formatted(format, NEWEST, UnknownFormatException.REMEDY));
+    }
+  }
+
+  public byte[] encode() {
+    var bytes = new ByteArrayOutputStream(256);
+    try (var out = new DataOutputStream(bytes)) {
+      out.writeInt(format());
+      out.writeLong(applied.index());
+      out.writeLong(applied.term());
+      out.writeLong(revision);
+      out.writeLong(compact);
+      MemberBytes.write(out, cluster);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return bytes.toByteArray();
+  }
+
+  /**
+   * @param row null if nothing was written to the database yet
+   * @throws UnknownFormatException if this version cannot read the row
+   */
+  public static Meta decode(byte[] row) {
+    if (row == null) {
+      return START;
+    }
+    try (var in = new DataInputStream(new ByteArrayInputStream(row))) {
+      int format = in.readInt();
+      check(format);
+      boolean users = format > USERS;
+      return new Meta(
+          new Position(in.readLong(), in.readLong()),
+          in.readLong(),
+          in.readLong(),
+          MemberBytes.readCluster(in),
+          format - (users ? USERS : 0) == PLAIN,
+          users);
+    } catch (IOException e) {
+      throw new UnknownFormatException("the store's state row is damaged");
+    }
+  }
+}

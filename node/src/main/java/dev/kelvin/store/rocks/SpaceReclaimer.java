@@ -1,0 +1,100 @@
+package dev.kelvin.store.rocks;
+
+import java.util.List;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.RateLimiter;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
+
+/**
+ * Rewrites the files of a database without the removed rows, in parallel with reads and writes.
+ * Meanwhile RocksDB writes at most {@link #PACE} bytes a second, and flushes have priority. At
+ * other times there is no limit.
+ */
+final class SpaceReclaimer implements AutoCloseable {
+  /** In bytes a second. */
+  private static final long PACE = 64L << 20;
+
+  /** In bytes a second: more than any disk can write. */
+  private static final long UNBOUNDED = 1L << 40;
+
+  private final RateLimiter rate = new RateLimiter(UNBOUNDED);
+
+  /** Options of the current run; null if there is none. */
+  private CompactRangeOptions running;
+
+  private boolean cancelled;
+
+  /** Returns the limiter for the options of the database. Close the database before this object. */
+  RateLimiter rate() {
+    return rate;
+  }
+
+  /**
+   * Rewrites all files, which can take long. Only one run is possible at a time.
+   *
+   * @return false if {@link #cancel} ended the run
+   * @throws dev.kelvin.store.model.NoSpaceException when the disk has no space for the new files in
+   *     addition to the old ones
+   */
+  boolean run(RocksDB db, List<ColumnFamilyHandle> families) {
+    try (var options = new CompactRangeOptions().setExclusiveManualCompaction(false);
+        var flush = new FlushOptions().setWaitForFlush(true)) {
+      if (!begin(options)) {
+        return false;
+      }
+      try {
+        // Some removals are still in memory. No space can be freed before they are on the disk.
+        db.flush(flush, families);
+        rate.setBytesPerSecond(PACE);
+        for (var family : families) {
+          db.compactRange(family, null, null, options);
+        }
+        return true;
+      } finally {
+        rate.setBytesPerSecond(UNBOUNDED);
+        end();
+      }
+    } catch (RocksDBException e) {
+      var status = e.getStatus();
+      if (status != null && status.getCode() == Status.Code.Incomplete && isCancelled()) {
+        return false;
+      }
+      throw Database.failure(e);
+    }
+  }
+
+  private synchronized boolean begin(CompactRangeOptions options) {
+    if (running != null) {
+      throw new IllegalStateException("space is being given back already");
+    }
+    if (!cancelled) {
+      running = options;
+    }
+    return !cancelled;
+  }
+
+  private synchronized void end() {
+    running = null;
+  }
+
+  private synchronized boolean isCancelled() {
+    return cancelled;
+  }
+
+  /** Ends the current run soon, and prevents new ones. */
+  synchronized void cancel() {
+    cancelled = true;
+    if (running != null) {
+      running.setCanceled(true);
+    }
+  }
+
+  @Override
+  public void close() {
+    rate.close();
+  }
+}

@@ -1,0 +1,2 @@
+/** RocksDB, its directories, and the format of its rows. */
+package dev.kelvin.store.rocks;

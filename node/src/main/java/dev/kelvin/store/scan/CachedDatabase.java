@@ -1,0 +1,67 @@
+package dev.kelvin.store.scan;
+
+import dev.kelvin.memory.MemoryPlan;
+import dev.kelvin.store.model.RangeCursor;
+import dev.kelvin.store.rocks.Database;
+import dev.kelvin.store.rocks.StoreConfig;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.NullMarked;
+import org.rocksdb.Env;
+import org.rocksdb.RocksDBException;
+
+/** A database with what its readers keep in memory: caches and open cursors. */
+@NullMarked
+public final class CachedDatabase extends Database {
+  private final KeyCounts counts;
+  private final KeyGaps gaps;
+  private final VersionCache versions;
+  private final ListHistory past;
+  private final MemoryPlan memory;
+
+  /** Each holds a RocksDB snapshot until it is closed, also while it does not use the database. */
+  private final Set<RangeCursor> cursors = ConcurrentHashMap.newKeySet();
+
+  public CachedDatabase(Env env, String path, StoreConfig config, boolean create)
+      throws RocksDBException {
+    super(env, path, config, create);
+    counts = new KeyCounts(config.countedKeys());
+    gaps = new KeyGaps(config.skippedRows());
+    past = new ListHistory(config.historyKeys());
+    memory = config.memory();
+    versions = new VersionCache(config.versionCacheBytes(), memory::spareBytes);
+    memory.add(versions);
+  }
+
+  public KeyCounts counts() {
+    return counts;
+  }
+
+  public KeyGaps gaps() {
+    return gaps;
+  }
+
+  public VersionCache versions() {
+    return versions;
+  }
+
+  ListHistory past() {
+    return past;
+  }
+
+  /** Has a cursor closed before the database. Must be called within a use. */
+  public void add(RangeCursor cursor) {
+    cursors.add(cursor);
+  }
+
+  public void remove(RangeCursor cursor) {
+    cursors.remove(cursor);
+  }
+
+  @Override
+  protected void close() {
+    cursors.forEach(RangeCursor::close);
+    memory.remove(versions);
+    super.close();
+  }
+}

@@ -1,0 +1,14 @@
+package dev.kelvin.store.snapshot;
+
+/** Thrown if no new cluster can be created from a snapshot file. The message tells the user why. */
+public final class BadSnapshotFileException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  BadSnapshotFileException(String message) {
+    super(message);
+  }
+
+  BadSnapshotFileException(String message, Throwable cause) {
+    super(message, cause);
+  }
+}

@@ -1,0 +1,62 @@
+package dev.kelvin.store.snapshot;
+
+import dev.kelvin.store.model.StateMachine;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+
+/** The copies of a store that clients are saving as snapshot files. */
+public final class Exports implements AutoCloseable {
+  private final StateMachine store;
+  private final FileCheck check;
+  private final Set<SnapshotExport> open = ConcurrentHashMap.newKeySet();
+
+  /** The read lock is held while a copy is made. */
+  private final ReadWriteLock copying = new ReentrantReadWriteLock();
+
+  private volatile boolean closed;
+
+  public Exports(StateMachine store, FileCheck check) {
+    this.store = store;
+    this.check = check;
+  }
+
+  /** See {@link dev.kelvin.store.Reader#export}. */
+  public SnapshotExport create(long savedAt, String writer) {
+    copying.readLock().lock();
+    try {
+      if (closed) {
+        throw new IllegalStateException("the store is closed");
+      }
+      var snapshot = store.checkpoint();
+      try {
+        var path = Path.of(snapshot.path());
+        var header = SnapshotHeaders.of(path, savedAt, writer, () -> closed);
+        var export =
+            new SnapshotExport(header, path, check, open::remove, () -> store.discard(snapshot));
+        open.add(export);
+        return export;
+      } catch (RuntimeException e) {
+        store.discard(snapshot);
+        throw e;
+      }
+    } finally {
+      copying.readLock().unlock();
+    }
+  }
+
+  /** Deletes the copies now, because whoever opens the directory next can use their names again. */
+  @Override
+  public void close() {
+    closed = true;
+    copying.writeLock().lock();
+    try {
+      List.copyOf(open).forEach(SnapshotExport::abandon);
+    } finally {
+      copying.writeLock().unlock();
+    }
+  }
+}

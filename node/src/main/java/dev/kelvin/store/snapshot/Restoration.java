@@ -1,0 +1,152 @@
+package dev.kelvin.store.snapshot;
+
+import dev.kelvin.auth.RootPassword;
+import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.Lease;
+import dev.kelvin.store.model.MemberChange;
+import dev.kelvin.store.model.Members;
+import dev.kelvin.store.model.NoSpaceException;
+import dev.kelvin.store.model.Position;
+import dev.kelvin.store.model.UnknownFormatException;
+import dev.kelvin.store.rocks.AuthRow;
+import dev.kelvin.store.rocks.Database;
+import dev.kelvin.store.rocks.FileStoreDirectory;
+import dev.kelvin.store.rocks.Meta;
+import dev.kelvin.store.rocks.RowBatch;
+import dev.kelvin.store.rocks.RowFormat;
+import dev.kelvin.store.rocks.StoreConfig;
+import dev.kelvin.store.rocks.StoreException;
+import dev.kelvin.store.scan.CachedDatabase;
+import dev.kelvin.store.scan.DatabaseSource;
+import dev.kelvin.store.scan.LeaseRows;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Creates the store of a new cluster from a snapshot file.
+ *
+ * @param file snapshot file
+ * @param bump number of revisions to skip after that of the snapshot, because the old cluster may
+ *     have used them since
+ * @param markCompacted whether every revision up to the new current one counts as compacted, so
+ *     that clients that watched the old cluster are told to start again
+ */
+public record Restoration(Path file, long bump, boolean markCompacted) {
+  /**
+   * Position of the entry that stands for the creation of the cluster. Its effects are in the
+   * store, and the log begins after it.
+   */
+  public static final Position FOUNDED = new Position(1, 1);
+
+  /**
+   * Checks that both options are used together, as in etcd.
+   *
+   * @throws IllegalArgumentException if only one of them is set, or if {@code bump} is out of range
+   */
+  public Restoration {
+    RevisionBump.check(bump);
+    if (bump > 0 != markCompacted) {
+      throw new IllegalArgumentException(
+          "bump-revision and mark-compacted go together: watches of the old cluster must not go on"
+              + " as if nothing had happened");
+    }
+  }
+
+  /**
+   * Creates the database of a cluster with one member, as of {@link #FOUNDED}. The database is
+   * durable and becomes the live one of the directory. The members of the old cluster are dropped.
+   * Each lease starts again with its full time to live.
+   *
+   * @param first creates the cluster with its first member
+   * @param rootHash if present, the cluster begins locked, with this password for root
+   * @throws BadSnapshotFileException when the file is damaged or incomplete; the live database is
+   *     unchanged
+   * @throws NoSpaceException when the disk is full; the live database is unchanged
+   */
+  public SnapshotFile.Summary restore(
+      FileStoreDirectory directory,
+      StoreConfig config,
+      MemberChange.Found first,
+      Optional<String> rootHash) {
+    var path = directory.fresh();
+    try {
+      var summary = SnapshotFile.extract(file, Path.of(path));
+      prepare(directory, path, config, summary.header(), first, rootHash);
+      var old = directory.live();
+      directory.adopt(path);
+      directory.discard(old);
+      return summary;
+    } catch (RuntimeException e) {
+      directory.discard(path);
+      throw e;
+    }
+  }
+
+  private void prepare(
+      FileStoreDirectory directory,
+      String path,
+      StoreConfig config,
+      SnapshotHeader header,
+      MemberChange.Found first,
+      Optional<String> rootHash) {
+    CachedDatabase database;
+    try {
+      database = new CachedDatabase(directory.env(), path, config, false);
+    } catch (RocksDBException e) {
+      throw unusable(e);
+    }
+    try {
+      // The data may have been damaged on the disk before the snapshot was taken. Only RocksDB's
+      // own checksums show this.
+      database.db().verifyChecksum();
+      var meta = Meta.decode(database.get(Meta.ROW));
+      if (meta.revision() != header.revision()
+          || meta.compact() != header.compact()
+          || meta.cluster().id() != header.cluster()) {
+        throw new BadSnapshotFileException(
+            file + " is damaged: its header and its content are of different states");
+      }
+      var batch = new RowBatch(database.events());
+      try (var rows = DatabaseSource.latest(database, meta)) {
+        new LeaseRows(rows)
+            .leases(
+                lease ->
+                    batch.put(
+                        RowFormat.lease(lease.id()),
+                        RowFormat.leaseValue(new Lease(lease.id(), lease.ttl(), 0, lease.own()))));
+      }
+      if (rootHash.isPresent()) {
+        var users = RootPassword.apply(AuthRow.decode(database.get(AuthRow.KEY)), rootHash.get());
+        batch.put(AuthRow.KEY, users.encode());
+      }
+      batch.put(Meta.ROW, founded(meta, first, meta.users() || rootHash.isPresent()).encode());
+      database.write(batch);
+      database.flush();
+    } catch (RocksDBException e) {
+      throw unusable(e);
+    } catch (StoreException | UnknownFormatException e) {
+      throw new BadSnapshotFileException(file + " is damaged: " + e.getMessage(), e);
+    } finally {
+      database.retire();
+    }
+  }
+
+  private RuntimeException unusable(RocksDBException e) {
+    return Database.failure(e) instanceof NoSpaceException full
+        ? full
+        : new BadSnapshotFileException(
+            file + " is damaged: its database cannot be opened: " + e.getMessage(), e);
+  }
+
+  private Meta founded(Meta meta, MemberChange.Found first, boolean users) {
+    var bumped = RevisionBump.bumped(meta, bump);
+    return new Meta(
+        FOUNDED,
+        bumped.revision(),
+        bumped.compact(),
+        Members.apply(ClusterState.EMPTY, first).cluster(),
+        true,
+        users);
+  }
+}

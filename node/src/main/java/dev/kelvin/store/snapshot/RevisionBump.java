@@ -1,0 +1,55 @@
+package dev.kelvin.store.snapshot;
+
+import dev.kelvin.store.rocks.Database;
+import dev.kelvin.store.rocks.Meta;
+import dev.kelvin.store.rocks.RowBatch;
+import dev.kelvin.store.rocks.StoreConfig;
+import dev.kelvin.store.rocks.StoreDirectory;
+import dev.kelvin.store.rocks.StoreException;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Skips revisions that a lost cluster may have used, and marks all up to there as compacted. Its
+ * clients are then told to start again, and do not mistake new revisions for those that they know.
+ */
+public final class RevisionBump {
+  public static final long MAX = 1L << 48;
+
+  private RevisionBump() {}
+
+  /**
+   * @throws IllegalArgumentException if the number is out of range
+   */
+  public static void check(long revisions) {
+    if (revisions < 0 || revisions > MAX) {
+      throw new IllegalArgumentException("bump-revision must be from 0 to " + MAX);
+    }
+  }
+
+  /** Changes a store that was closed without an error. The change is durable. */
+  public static void apply(StoreDirectory directory, StoreConfig config, long revisions) {
+    Database database;
+    try {
+      database = Database.open(directory.env(), directory.live(), config, false);
+    } catch (RocksDBException e) {
+      throw StoreException.opening(e);
+    }
+    try {
+      var batch = new RowBatch(database.events());
+      batch.put(Meta.ROW, bumped(Meta.decode(database.get(Meta.ROW)), revisions).encode());
+      database.write(batch);
+      database.flush();
+    } finally {
+      database.retire();
+    }
+  }
+
+  static Meta bumped(Meta meta, long revisions) {
+    if (revisions == 0) {
+      return meta;
+    }
+    long revision = meta.revision() + revisions;
+    return new Meta(
+        meta.applied(), revision, revision, meta.cluster(), meta.indexed(), meta.users());
+  }
+}

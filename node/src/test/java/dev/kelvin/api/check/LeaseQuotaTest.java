@@ -1,0 +1,35 @@
+package dev.kelvin.api.check;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.kelvin.api.FakeNode;
+import dev.kelvin.memory.Plans;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.model.Lease;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class LeaseQuotaTest {
+  private final FakeNode node = new FakeNode();
+  private final LeaseQuota quota = new LeaseQuota(Plans.fixed(16 * Lease.HEAP_BYTES));
+
+  private List<CommandKind> refusedWith(int leases) {
+    for (int id = 1; id <= leases; id++) {
+      node.store.grantLease(id, 60, null);
+    }
+    return Arrays.stream(CommandKind.values())
+        .filter(kind -> quota.refusal(kind, node.store) != null)
+        .sorted(Comparator.comparing(CommandKind::name))
+        .toList();
+  }
+
+  @Test
+  void keysWithATtlLeaveRoomForOtherLeases() {
+    assertEquals(List.of(), refusedWith(17));
+    assertEquals(List.of(CommandKind.TIMED_PUT), refusedWith(18));
+    assertEquals(List.of(CommandKind.TIMED_PUT), refusedWith(19));
+    assertEquals(List.of(CommandKind.LEASE_GRANT, CommandKind.TIMED_PUT), refusedWith(20));
+  }
+}

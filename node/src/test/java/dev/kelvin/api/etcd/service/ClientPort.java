@@ -1,0 +1,56 @@
+package dev.kelvin.api.etcd.service;
+
+import dev.kelvin.api.RequestHandler;
+import dev.kelvin.api.check.Limits;
+import dev.kelvin.api.etcd.EtcdServer;
+import dev.kelvin.api.etcd.ServerAddresses;
+import dev.kelvin.api.etcd.stream.StreamSettings;
+import dev.kelvin.runtime.Node;
+import dev.kelvin.transport.PortTls;
+import io.grpc.BindableService;
+import io.grpc.Server;
+import io.grpc.netty.NettyServerBuilder;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.stream.Stream;
+
+/** An open client port on loopback with all its services, without Quarkus. */
+public final class ClientPort implements AutoCloseable {
+  public final HealthService health = new HealthService();
+  public final EtcdServer etcd;
+  public final Server server;
+  private final MaintenanceService maintenance;
+
+  public ClientPort(
+      Node node, Limits limits, RequestHandler requests, ServerAddresses addresses, PortTls tls)
+      throws IOException {
+    var streams = new StreamSettings(Duration.ofMinutes(10), Duration.ofSeconds(1));
+    var context = new ServiceContext(node, requests, streams, 1);
+    var auth = new AuthService(context);
+    maintenance = new MaintenanceService(context);
+    var beans =
+        Stream.of(
+            health,
+            auth,
+            maintenance,
+            new ClusterService(context),
+            new LockService(context),
+            new ElectionService(context));
+    etcd = new EtcdServer(context, limits, health, auth, addresses, tls);
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    var builder = NettyServerBuilder.forAddress(address);
+    server = etcd.build(builder, beans.map(BindableService::bindService).toList()).start();
+  }
+
+  public int number() {
+    return server.getPort();
+  }
+
+  @Override
+  public void close() {
+    maintenance.close();
+    etcd.close();
+  }
+}
