@@ -79,7 +79,8 @@ import dev.kelvin.proto.etcdserverpb.WatchResponse;
  * A method of etcd's API. The generated stubs describe the same methods, but they require
  * grpc-java.
  *
- * @param path the names of the service and the method
+ * @param path the names of the service and the method; for a service outside the package
+ *     etcdserverpb, the whole path with its first slash
  * @param answer the parser for an answer
  * @param repeatable whether sending a request twice has the same effect as sending it once, even if
  *     other clients write in between
@@ -184,6 +185,6 @@ public record Method<Q extends MessageLite, A extends MessageLite>(
               "Auth/RoleRevokePermission", AuthRoleRevokePermissionResponse.parser(), false, true);
 
   public Method {
-    path = "/etcdserverpb." + path;
+    path = path.startsWith("/") ? path : "/etcdserverpb." + path;
   }
 }

@@ -77,4 +77,15 @@ final class Bytes {
     }
     return Math.round(size * 10) / 10.0 + " " + unit;
   }
+
+  /** Formats a size as etcdctl does: in powers of 1000, with one decimal below 10. */
+  static String decimalSize(long bytes) {
+    if (bytes < 1000) {
+      return bytes + " B";
+    }
+    int power = (Long.toString(bytes).length() - 1) / 3;
+    double size = Math.round(bytes / Math.pow(1000, power) * 10) / 10.0;
+    var number = size < 10 ? Double.toString(size) : Long.toString((long) Math.rint(size));
+    return number + " " + "kMGTPE".charAt(power - 1) + "B";
+  }
 }

@@ -51,17 +51,15 @@ final class CommandLine {
   }
 
   private static int run(List<String> words, Session session) throws IOException {
-    boolean etcdctl = !words.isEmpty() && words.getFirst().equals(Etcdctl.NAME);
-    var invocation =
-        etcdctl
-            ? Invocation.parse(Etcdctl.PROGRAM, Etcdctl.words(words.subList(1, words.size())))
-            : Invocation.parse(Commands.KELVIN, words);
+    if (!words.isEmpty() && words.getFirst().equals(Etcdctl.NAME)) {
+      return Etcdctl.run(words.subList(1, words.size()), session);
+    }
+    var invocation = Invocation.parse(Commands.KELVIN, words);
     if (invocation.text() != null) {
       session.print(invocation.text());
       return words.isEmpty() ? Exit.USAGE : Exit.OK;
     }
-    session.configure(invocation.given(), etcdctl);
-    int exit = invocation.action().run(invocation.given(), session);
-    return etcdctl ? Etcdctl.exit(exit) : exit;
+    session.configure(invocation.given(), false);
+    return invocation.action().run(invocation.given(), session);
   }
 }

@@ -17,6 +17,11 @@ public final class Commands {
           List.of("true", "false"),
           "true",
           "Asks for the password. With =false, reads it from standard input.");
+  private static final Option CONSISTENCY =
+      Option.choice(
+          "--consistency",
+          List.of("l", "s"),
+          "l: linearizable, the default; s: serializable, the data of one node.");
   private static final Option PEER_URLS =
       Option.value("--peer-urls", "URL,...", "Addresses at which other members reach this one.");
 
@@ -54,10 +59,7 @@ public final class Commands {
                   "--sort-by",
                   List.of("key", "version", "create", "modify", "value"),
                   "What to sort by. Default: key."),
-              Option.choice(
-                  "--consistency",
-                  List.of("l", "s"),
-                  "l: linearizable, the default; s: serializable, the data of one node."));
+              CONSISTENCY);
 
   static final Command<Action> DEL =
       command(
@@ -134,7 +136,7 @@ public final class Commands {
               Command.group(
                   "member",
                   "Shows and changes the members.",
-                  command("list", "", Members::list, "Shows all members."),
+                  command("list", "", Members::list, "Shows all members.").with(CONSISTENCY),
                   command(
                           "add",
                           "NAME",
@@ -165,7 +167,7 @@ public final class Commands {
                       StatusCommand::run,
                       "Shows the status of nodes.",
                       "Exit code 1 if one did not answer, 5 if none did.")
-                  .with(Option.flag("--cluster", "Asks all members, not only the endpoints.")),
+                  .with(Node.CLUSTER),
               Command.group(
                   "snapshot",
                   "Saves and checks snapshots.",

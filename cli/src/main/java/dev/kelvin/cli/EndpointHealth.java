@@ -2,18 +2,15 @@ package dev.kelvin.cli;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.client.Client;
-import dev.kelvin.client.Endpoint;
 import dev.kelvin.client.Method;
 import dev.kelvin.client.NoEndpointException;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.commandline.Given;
-import dev.kelvin.proto.etcdserverpb.MemberListRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.StatusRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
@@ -30,66 +27,48 @@ final class EndpointHealth {
   /**
    * @param problem empty if the node is healthy
    */
-  private record Health(Endpoint endpoint, String took, String problem) {
+  private record Health(String endpoint, String took, String problem) {
     boolean good() {
       return problem.isEmpty();
     }
   }
 
   static int run(Given given, Session session) throws IOException {
-    var endpoints = given.flag("--cluster") ? members(session) : session.endpoints();
+    var nodes = Node.chosen(given, session);
     var limit = session.left();
-    var answers =
-        endpoints.stream()
-            .map(
-                endpoint ->
-                    CompletableFuture.supplyAsync(
-                        () -> check(endpoint, limit, session), Thread.ofPlatform().daemon()::start))
-            .toList();
-    var all = answers.stream().map(CompletableFuture::join).toList();
-    switch (session.form(Session.Form.PLAIN)) {
-      case JSON ->
-          session.println(
-              all.stream().map(EndpointHealth::json).collect(Collectors.joining(",", "[", "]")));
-      case TABLE -> {
-        var table = new Table("ENDPOINT", "HEALTH", "TOOK", "ERROR");
-        for (var node : all) {
-          table.row(
-              node.endpoint.toString(), Boolean.toString(node.good()), node.took, node.problem);
-        }
-        session.print(table.toString());
-      }
-      case PLAIN -> plain(all, session);
+    var all = Node.atOnce(nodes, node -> check(node, limit, session));
+    if (session.form(Session.Form.PLAIN) == Session.Form.PLAIN) {
+      plain(all, session);
+    } else {
+      var rows = all.stream().map(node -> row(node, session)).toList();
+      new Listing(List.of("ENDPOINT", "HEALTH", "TOOK", "ERROR"), rows).print(session);
     }
     return all.stream().allMatch(Health::good) ? Exit.OK : Exit.FAILURE;
   }
 
-  private static List<Endpoint> members(Session session) {
-    var response = session.client().call(Method.MEMBERS, MemberListRequest.getDefaultInstance());
-    try {
-      return response.getMembersList().stream()
-          .flatMap(member -> member.getClientURLsList().stream())
-          .map(url -> Endpoint.parse(url, false))
-          .toList();
-    } catch (IllegalArgumentException e) {
-      throw new FailedException(Exit.FAILURE, "a member's client address: " + e.getMessage());
-    }
-  }
-
-  private static Health check(Endpoint endpoint, Duration limit, Session session) {
+  private static Health check(Node node, Duration limit, Session session) {
     long begin = System.nanoTime();
     String problem;
-    try (var client = session.client(List.of(endpoint), limit)) {
+    try (var client = session.client(List.of(node.endpoint()), limit)) {
       read(client);
       var status = client.call(Method.STATUS, StatusRequest.getDefaultInstance());
-      problem = String.join("; ", status.getErrorsList());
+      problem = problem(status.getErrorsList());
     } catch (NoEndpointException e) {
       problem = e.failures();
     } catch (ServerException e) {
       problem = e.getMessage();
     }
-    long micros = (System.nanoTime() - begin) / 1000;
-    return new Health(endpoint, micros / 1000.0 + "ms", problem);
+    return new Health(node.name(), Durations.since(begin), problem);
+  }
+
+  /** Describes the errors of a status. For alarms, these are etcdctl's words. */
+  private static String problem(List<String> errors) {
+    if (errors.isEmpty() || !errors.stream().allMatch(error -> error.contains("alarm:"))) {
+      return String.join("; ", errors);
+    }
+    return errors.stream()
+        .map(error -> error.replaceFirst(".*alarm:", "").strip())
+        .collect(Collectors.joining(" ", "Active Alarm(s): ", " "));
   }
 
   /** Reads a key. It is an answer, too, that the user may not read it. */
@@ -115,12 +94,18 @@ final class EndpointHealth {
     }
   }
 
-  private static String json(Health node) {
-    return new Json()
-        .string("endpoint", node.endpoint.toString())
-        .always("health", node.good())
-        .string("took", node.took)
-        .string("error", node.problem)
-        .toString();
+  private static Listing.Row row(Health node, Session session) {
+    return new Listing.Row(
+        List.of(node.endpoint, Boolean.toString(node.good()), node.took, node.problem),
+        new Json()
+            .string("endpoint", node.endpoint)
+            .always("health", node.good())
+            .string("took", node.took)
+            .string("error", node.problem),
+        new Fields(session)
+            .quoted("Endpoint", node.endpoint)
+            .add("Health", node.good())
+            .add("Took", node.took)
+            .add("Error", node.problem));
   }
 }

@@ -1,8 +1,10 @@
 package dev.kelvin.cli;
 
 import dev.kelvin.commandline.Command;
+import dev.kelvin.commandline.Given;
+import dev.kelvin.commandline.Invocation;
 import dev.kelvin.commandline.Option;
-import java.util.ArrayList;
+import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -13,52 +15,74 @@ import java.util.stream.Stream;
 final class Etcdctl {
   static final String NAME = "etcdctl";
 
-  /** etcdctl's name for the output format that {@code kelvin} calls plain. */
-  private static final String SIMPLE = "simple";
+  /** The version of etcd that nodes report. Scripts choose their options by it. */
+  private static final String VERSION = "3.6.7";
 
-  private static final String PLAIN = "plain";
+  private static final Command<Action> GET =
+      Commands.GET.with(
+          Option.value("--min-create-rev", "REVISION", "Only keys created then or later."),
+          Option.value("--max-create-rev", "REVISION", "Only keys created then or earlier."),
+          Option.value("--min-mod-rev", "REVISION", "Only keys last changed then or later."),
+          Option.value("--max-mod-rev", "REVISION", "Only keys last changed then or earlier."));
 
-  private static final Option OUTPUT =
-      new Option(
-          List.of(Session.OUTPUT.name(), "--write-out", "-w"),
-          "simple|table|json",
-          List.of(PLAIN, "table", "json"),
-          PLAIN,
-          "The output format.");
+  private static final Command<Action> LOCK =
+      Command.<Action>of(
+              "lock",
+              "NAME [COMMAND]...",
+              Locking::run,
+              "Holds a lock while a command runs, or until Ctrl-C.",
+              "A command with options goes after --.")
+          .with(
+              Option.value(
+                  "--ttl", "SECONDS", "10", "How long the lock outlasts a crash of this program."));
 
-  /** Options that change nothing. */
-  private static final List<Option> WITHOUT_EFFECT =
+  private static final Command<Action> COMPACTION =
+      Command.<Action>of(
+              "compaction", "REVISION", Keys::compact, shared("compact").help().getFirst())
+          .with(shared("compact").options().toArray(Option[]::new));
+
+  /** The commands besides {@code endpoint} and {@code snapshot}. */
+  private static final List<Command<Action>> COMMANDS =
       List.of(
-          Option.value("--dial-timeout", "DURATION", ""),
-          Option.value("--keepalive-time", "DURATION", ""),
-          Option.value("--keepalive-timeout", "DURATION", ""),
-          Option.flag("--insecure-transport", ""));
+          lenient(GET),
+          Commands.PUT,
+          lenient(Commands.DEL)
+              .with(Option.flag("--range", "Confirms that END is meant. It can be left out.")),
+          lenient(shared("txn"))
+              .with(Option.flag("--interactive", "Asks for each of the three parts.").or("-i")),
+          shared("watch").with(EtcdctlEvents.PROGRESS, EtcdctlEvents.COMMAND),
+          COMPACTION,
+          Command.<Action>of(
+                  "defrag", "", Defragmentation::run, "Gives free space back to the file system.")
+              .with(Node.CLUSTER),
+          Command.<Action>group(
+              "alarm",
+              "Shows and ends alarms.",
+              Command.of("list", "", Alarms::list, "Shows all alarms."),
+              Command.of("disarm", "", Alarms::disarm, "Ends all alarms.")),
+          shared("lease"),
+          LOCK,
+          shared("member"),
+          shared("move-leader"),
+          shared("auth"),
+          shared("user"),
+          shared("role"),
+          Command.of(
+              "version",
+              "",
+              Etcdctl::version,
+              "Shows the version of etcdctl that this one stands for."));
 
-  private static final List<Option> OPTIONS =
-      Stream.of(
-              List.of(
-                  Session.ENDPOINTS, Session.TIMEOUT.or("--command-timeout"), OUTPUT, Session.HEX),
-              TlsOptions.ALL,
-              UserOptions.ALL,
-              WITHOUT_EFFECT)
-          .flatMap(List::stream)
-          .toList();
+  private static final Command<Action> STATUS =
+      Command.<Action>of("status", "", EndpointStatus::run, "Shows the status of nodes.")
+          .with(Node.CLUSTER);
 
-  /** Commands that {@code kelvin} has under the same name. */
-  private static final List<String> SHARED =
-      List.of(
-          "get",
-          "put",
-          "del",
-          "txn",
-          "watch",
-          "compact",
-          "lease",
-          "member",
-          "move-leader",
-          "auth",
-          "user",
-          "role");
+  private static final Command<Action> HASH =
+      Command.<Action>of("hashkv", "", EndpointHash::run, "Shows a hash of the keys of each node.")
+          .with(
+              Node.CLUSTER,
+              Option.value(
+                  "--rev", "REVISION", "The last revision to hash. Default: the current one."));
 
   private static final Command<Action> HEALTH =
       Command.<Action>of(
@@ -67,22 +91,23 @@ final class Etcdctl {
               EndpointHealth::run,
               "Shows whether nodes can serve requests.",
               "Exit code 1 if one cannot.")
-          .with(Option.flag("--cluster", "Asks all members, not only the endpoints."));
+          .with(Node.CLUSTER);
 
   static final Command<Action> PROGRAM =
       new Command<>(
           List.of(NAME),
           List.of(),
           List.of("The commands of etcdctl that Kelvin has."),
-          OPTIONS,
+          EtcdctlOptions.ALL,
           Stream.concat(
-                  SHARED.stream().map(name -> command(Commands.KELVIN, name)),
+                  COMMANDS.stream(),
                   Stream.of(
                       Command.group(
                           "endpoint",
                           "Shows the health and the status of nodes.",
                           HEALTH,
-                          command(Commands.KELVIN, "status")),
+                          STATUS,
+                          HASH),
                       Command.group(
                           "snapshot",
                           "Saves snapshots.",
@@ -96,25 +121,56 @@ final class Etcdctl {
     return group.command(name).orElseThrow();
   }
 
-  /** Spells the words of a command line as {@code kelvin} does. */
-  static List<String> words(List<String> typed) {
-    var words = new ArrayList<String>();
-    for (var word : typed) {
-      boolean format =
-          word.matches("(-w=?|--write-out=)" + SIMPLE)
-              || word.equals(SIMPLE)
-                  && !words.isEmpty()
-                  && words.getLast().matches("-w|--write-out");
-      words.add(format ? word.replace(SIMPLE, PLAIN) : word);
+  private static Command<Action> shared(String name) {
+    return command(Commands.KELVIN, name);
+  }
+
+  /** Takes the exit codes 3 and 4 out of the help of a command. */
+  private static Command<Action> lenient(Command<Action> command) {
+    var help = command.help().stream().filter(line -> !line.startsWith("Exit code")).toList();
+    return new Command<>(
+        command.names(),
+        command.parameters(),
+        help,
+        command.options(),
+        List.of(),
+        command.action());
+  }
+
+  private static int version(Given given, Session session) throws IOException {
+    session.println("etcdctl version: " + VERSION);
+    session.println("API version: " + VERSION.substring(0, VERSION.lastIndexOf('.')));
+    return Exit.OK;
+  }
+
+  /** Runs the command that the words after {@code etcdctl} name, and returns its exit code. */
+  static int run(List<String> typed, Session session) throws IOException {
+    var words = EtcdctlWords.of(PROGRAM, typed);
+    var invocation = Invocation.parse(PROGRAM, words.with(List.of()));
+    if (invocation.text() != null) {
+      session.print(invocation.text());
+      return Exit.OK;
     }
-    return words;
+    var variables = EtcdctlOptions.ofVariables(invocation.given(), session);
+    var given = Invocation.parse(PROGRAM, words.with(variables)).given();
+    if (words.command().equals("version")) {
+      // Installers ask for it before the certificates exist that the variables name.
+      session.configureOutput(given);
+    } else {
+      session.configure(given, true);
+    }
+    EtcdctlOptions.warnOfThoseWithoutEffect(given, session);
+    EtcdctlFormats.check(words.command(), given, session);
+    int code = invocation.action().run(given, session);
+    // The code of lock is that of the user's command.
+    return words.command().equals(LOCK.name()) ? code : exit(code);
   }
 
   /**
    * Translates an exit code of {@code kelvin}. For etcdctl, it is no failure that a key does not
    * exist, or that a comparison does not hold.
    */
-  static int exit(int code) {
+  private static int exit(int code) {
     return code == Exit.NOT_FOUND || code == Exit.COMPARE_FAILED ? Exit.OK : code;
   }
 }

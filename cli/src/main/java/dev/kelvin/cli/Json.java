@@ -16,7 +16,11 @@ final class Json {
   private final StringBuilder text = new StringBuilder("{");
 
   static Json withHeader(ResponseHeader header) {
-    return new Json().object("header", h -> h.header(header));
+    return withHeader(header, false);
+  }
+
+  static Json withHeader(ResponseHeader header, boolean hexIds) {
+    return new Json().object("header", h -> h.header(header, hexIds));
   }
 
   /**
@@ -24,12 +28,12 @@ final class Json {
    * answers about leases.
    */
   static Json besideHeader(ResponseHeader header) {
-    return new Json().header(header);
+    return new Json().header(header, false);
   }
 
-  private Json header(ResponseHeader header) {
-    return unsigned("cluster_id", header.getClusterId())
-        .unsigned("member_id", header.getMemberId())
+  private Json header(ResponseHeader header, boolean hexIds) {
+    return id("cluster_id", header.getClusterId(), hexIds)
+        .id("member_id", header.getMemberId(), hexIds)
         .number("revision", header.getRevision())
         .unsigned("raft_term", header.getRaftTerm());
   }
@@ -65,6 +69,11 @@ final class Json {
       name(name).text.append(Long.toUnsignedString(value));
     }
     return this;
+  }
+
+  /** Adds the ID of a cluster or a member, as a number or as a hexadecimal string. */
+  Json id(String name, long id, boolean hex) {
+    return hex ? always(name, Bytes.id(id)) : unsigned(name, id);
   }
 
   Json flag(String name, boolean value) {

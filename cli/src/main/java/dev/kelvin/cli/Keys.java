@@ -94,7 +94,7 @@ final class Keys {
       var json = Json.withHeader(response.getHeader());
       putted(json, response);
       session.println(json.toString());
-    } else {
+    } else if (!session.dumped(response)) {
       show(response, session);
     }
     return Exit.OK;
@@ -135,29 +135,41 @@ final class Keys {
         session
             .client()
             .call(request.getSerializable() ? Method.LOCAL_RANGE : Method.RANGE, request);
-    if (request.getCountOnly() && session.form(Session.Form.PLAIN) != Session.Form.JSON) {
+    if (!request.getCountOnly() || session.json()) {
+      // etcdctl prints an empty line for a value that was not asked for.
+      boolean values = !request.getKeysOnly() || session.etcdctl();
+      show(response, !given.flag("--value-only"), values, session);
+    } else if (!session.dumped(response)) {
       session.println(Long.toString(response.getCount()));
-      return Exit.OK;
     }
+    return response.getCount() == 0 && !request.getCountOnly() ? Exit.NOT_FOUND : Exit.OK;
+  }
+
+  /**
+   * @param keys whether the plain format has lines for the keys
+   * @param values whether it has lines for the values
+   */
+  static void show(RangeResponse response, boolean keys, boolean values, Session session)
+      throws IOException {
     switch (session.form(Session.Form.PLAIN)) {
       case JSON -> {
         var json = Json.withHeader(response.getHeader());
         ranged(json, response);
         session.println(json.toString());
       }
+      case FIELDS, PROTOBUF -> session.dumped(response);
       case TABLE -> table(response.getKvsList(), session);
       case PLAIN -> {
         for (var kv : response.getKvsList()) {
-          if (!given.flag("--value-only")) {
+          if (keys) {
             line(kv.getKey(), session);
           }
-          if (!request.getKeysOnly()) {
+          if (values) {
             line(kv.getValue(), session);
           }
         }
       }
     }
-    return response.getCount() == 0 && !request.getCountOnly() ? Exit.NOT_FOUND : Exit.OK;
   }
 
   static RangeRequest rangeRequest(Given given) {
@@ -172,6 +184,10 @@ final class Keys {
             .setRangeEnd(range.end())
             .setRevision(given.number("--rev"))
             .setLimit(given.number("--limit"))
+            .setMinCreateRevision(given.number("--min-create-rev"))
+            .setMaxCreateRevision(given.number("--max-create-rev"))
+            .setMinModRevision(given.number("--min-mod-rev"))
+            .setMaxModRevision(given.number("--max-mod-rev"))
             .setKeysOnly(keysOnly)
             .setCountOnly(given.flag("--count-only"))
             .setSerializable(given.text("--consistency").equals("s"));
@@ -204,6 +220,7 @@ final class Keys {
           table(response.getPrevKvsList(), session);
         }
       }
+      case FIELDS, PROTOBUF -> session.dumped(response);
       case PLAIN -> show(response, session);
     }
     return response.getDeleted() == 0 ? Exit.NOT_FOUND : Exit.OK;
@@ -229,10 +246,7 @@ final class Keys {
                     .setRevision(revision)
                     .setPhysical(given.flag("--physical"))
                     .build());
-    session.println(
-        session.form(Session.Form.PLAIN) == Session.Form.JSON
-            ? Json.withHeader(response.getHeader()).toString()
-            : "compacted revision " + revision);
+    session.done("compacted revision " + revision, response.getHeader());
     return Exit.OK;
   }
 

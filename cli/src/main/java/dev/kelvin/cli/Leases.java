@@ -28,6 +28,9 @@ final class Leases {
       request.setID(Given.id("--id", given.text("--id")));
     }
     var response = session.client().call(Method.GRANT, request.build());
+    if (session.dumped(response)) {
+      return Exit.OK;
+    }
     session.println(
         json(session)
             ? Json.besideHeader(response.getHeader())
@@ -47,10 +50,7 @@ final class Leases {
     long id = Given.id("ID", given.parameter(0));
     var response =
         session.client().call(Method.REVOKE, LeaseRevokeRequest.newBuilder().setID(id).build());
-    session.println(
-        json(session)
-            ? Json.withHeader(response.getHeader()).toString()
-            : "lease " + Bytes.lease(id) + " revoked");
+    session.done("lease " + Bytes.lease(id) + " revoked", response.getHeader());
     return Exit.OK;
   }
 
@@ -66,13 +66,15 @@ final class Leases {
         throw new FailedException(
             Exit.NOT_FOUND, "lease " + Bytes.lease(id) + " expired or revoked");
       }
-      session.println(
-          json(session)
-              ? Json.besideHeader(response.getHeader())
-                  .number("ID", id)
-                  .number("TTL", ttl)
-                  .toString()
-              : "lease " + Bytes.lease(id) + " keepalived with TTL(" + ttl + ")");
+      if (!session.dumped(response)) {
+        session.println(
+            json(session)
+                ? Json.besideHeader(response.getHeader())
+                    .number("ID", id)
+                    .number("TTL", ttl)
+                    .toString()
+                : "lease " + Bytes.lease(id) + " keepalived with TTL(" + ttl + ")");
+      }
       session.out().flush();
       if (given.flag("--once")) {
         return Exit.OK;
@@ -111,6 +113,9 @@ final class Leases {
                     .setID(id)
                     .setKeys(given.flag("--keys"))
                     .build());
+    if (session.dumped(response)) {
+      return Exit.OK;
+    }
     boolean there = response.getTTL() >= 0;
     if (json(session)) {
       var json =
@@ -142,6 +147,9 @@ final class Leases {
 
   static int list(Given given, Session session) throws IOException {
     var response = session.client().call(Method.LEASES, LeaseLeasesRequest.getDefaultInstance());
+    if (session.dumped(response)) {
+      return Exit.OK;
+    }
     if (json(session)) {
       var json = Json.besideHeader(response.getHeader());
       session.println(

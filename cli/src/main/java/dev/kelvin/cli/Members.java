@@ -5,6 +5,7 @@ import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.UsageException;
 import dev.kelvin.proto.etcdserverpb.Member;
 import dev.kelvin.proto.etcdserverpb.MemberAddRequest;
+import dev.kelvin.proto.etcdserverpb.MemberAddResponse;
 import dev.kelvin.proto.etcdserverpb.MemberListRequest;
 import dev.kelvin.proto.etcdserverpb.MemberPromoteRequest;
 import dev.kelvin.proto.etcdserverpb.MemberRemoveRequest;
@@ -14,6 +15,7 @@ import dev.kelvin.proto.etcdserverpb.ResponseHeader;
 import dev.kelvin.proto.etcdserverpb.StatusRequest;
 import java.io.IOException;
 import java.util.List;
+import java.util.StringJoiner;
 
 /** The commands {@code member} and {@code move-leader}. */
 final class Members {
@@ -24,41 +26,44 @@ final class Members {
   }
 
   static int list(Given given, Session session) throws IOException {
-    var response =
-        session
-            .client()
-            .call(Method.MEMBERS, MemberListRequest.newBuilder().setLinearizable(true).build());
+    boolean linearizable = !given.text("--consistency").equals("s");
+    var request = MemberListRequest.newBuilder().setLinearizable(linearizable).build();
+    var response = session.client().call(Method.MEMBERS, request);
+    var members = response.getMembersList();
     switch (session.form(Session.Form.TABLE)) {
-      case JSON ->
-          session.println(json(response.getHeader(), response.getMembersList()).toString());
-      case TABLE -> {
-        var table = new Table("ID", "STATUS", "NAME", "PEER ADDRESSES", "CLIENT ADDRESSES", "ROLE");
-        for (var member : response.getMembersList()) {
-          table.row(
-              Bytes.id(member.getID()),
-              status(member),
-              member.getName(),
-              String.join(",", member.getPeerURLsList()),
-              String.join(",", member.getClientURLsList()),
-              member.getIsLearner() ? "learner" : "voter");
-        }
-        session.print(table.toString());
-      }
+      case JSON -> session.println(json(response.getHeader(), members, session).toString());
+      case FIELDS, PROTOBUF -> session.dumped(response);
+      case TABLE -> session.print(session.etcdctl() ? framedTable(members) : table(members));
       case PLAIN -> {
-        for (var member : response.getMembersList()) {
-          session.println(
-              String.join(
-                  ", ",
-                  Bytes.id(member.getID()),
-                  status(member),
-                  member.getName(),
-                  String.join(",", member.getPeerURLsList()),
-                  String.join(",", member.getClientURLsList()),
-                  Boolean.toString(member.getIsLearner())));
+        for (var member : members) {
+          session.println(String.join(", ", cells(member, "true", "false")));
         }
       }
     }
     return Exit.OK;
+  }
+
+  private static String table(List<Member> members) {
+    var table = new Table("ID", "STATUS", "NAME", "PEER ADDRESSES", "CLIENT ADDRESSES", "ROLE");
+    members.forEach(member -> table.row(cells(member, "learner", "voter")));
+    return table.toString();
+  }
+
+  private static String framedTable(List<Member> members) {
+    var table = new Table("ID", "STATUS", "NAME", "PEER ADDRS", "CLIENT ADDRS", "IS LEARNER");
+    members.forEach(member -> table.row(cells(member, "true", "false")));
+    return table.framed();
+  }
+
+  private static String[] cells(Member member, String learner, String voter) {
+    return new String[] {
+      Bytes.id(member.getID()),
+      status(member),
+      member.getName(),
+      String.join(",", member.getPeerURLsList()),
+      String.join(",", member.getClientURLsList()),
+      member.getIsLearner() ? learner : voter
+    };
   }
 
   /** A member has no name until it starts for the first time. */
@@ -66,12 +71,18 @@ final class Members {
     return member.getName().isEmpty() ? "unstarted" : "started";
   }
 
-  private static Json json(ResponseHeader header, List<Member> members) {
-    return Json.withHeader(header).objects("members", members, Members::member);
+  /** Whether JSON has the IDs as hexadecimal strings. */
+  private static boolean hexIds(Session session) {
+    return session.etcdctl() && session.hex();
   }
 
-  private static void member(Json json, Member member) {
-    json.unsigned("ID", member.getID())
+  private static Json json(ResponseHeader header, List<Member> members, Session session) {
+    boolean hex = hexIds(session);
+    return Json.withHeader(header, hex).objects("members", members, (j, m) -> member(j, m, hex));
+  }
+
+  private static void member(Json json, Member member, boolean hex) {
+    json.id("ID", member.getID(), hex)
         .string("name", member.getName())
         .strings("peerURLs", member.getPeerURLsList())
         .strings("clientURLs", member.getClientURLsList())
@@ -94,14 +105,38 @@ final class Members {
             .setIsLearner(given.flag("--learner"))
             .build();
     var response = session.client().call(Method.ADD, request);
-    session.println(
-        json(session)
-            ? Json.withHeader(response.getHeader())
-                .object("member", m -> member(m, response.getMember()))
-                .objects("members", response.getMembersList(), Members::member)
-                .toString()
-            : done(response.getMember().getID(), "added to", response.getHeader()));
+    var added = response.getMember();
+    if (json(session)) {
+      boolean hex = hexIds(session);
+      session.println(
+          Json.withHeader(response.getHeader(), hex)
+              .object("member", j -> member(j, added, hex))
+              .objects("members", response.getMembersList(), (j, m) -> member(j, m, hex))
+              .toString());
+    } else if (session.etcdctl()) {
+      var what = added.getIsLearner() ? "added as learner to" : "added to";
+      session.println(done(added.getID(), what, response.getHeader()));
+      variables(given, response, session);
+    } else {
+      session.println(done(added.getID(), "added to", response.getHeader()));
+    }
     return Exit.OK;
+  }
+
+  /** Prints the variables with which the program etcd starts the new member. */
+  private static void variables(Given given, MemberAddResponse response, Session session)
+      throws IOException {
+    var cluster = new StringJoiner(",");
+    for (var member : response.getMembersList()) {
+      var name =
+          member.getID() == response.getMember().getID() ? given.parameter(0) : member.getName();
+      member.getPeerURLsList().forEach(url -> cluster.add(name + "=" + url));
+    }
+    session.println("");
+    session.println("ETCD_NAME=" + GoString.of(given.parameter(0)));
+    session.println("ETCD_INITIAL_CLUSTER=" + GoString.of(cluster.toString()));
+    session.println("ETCD_INITIAL_ADVERTISE_PEER_URLS=" + GoString.of(given.text("--peer-urls")));
+    session.println("ETCD_INITIAL_CLUSTER_STATE=\"existing\"");
   }
 
   static int update(Given given, Session session) throws IOException {
@@ -132,7 +167,8 @@ final class Members {
   private static void say(
       long id, String what, ResponseHeader header, List<Member> members, Session session)
       throws IOException {
-    session.println(json(session) ? json(header, members).toString() : done(id, what, header));
+    session.println(
+        json(session) ? json(header, members, session).toString() : done(id, what, header));
   }
 
   private static String done(long id, String what, ResponseHeader header) {

@@ -81,6 +81,7 @@ final class Rehearsal {
             "status",
             "status -w json",
             "watch key",
+            "etcdctl endpoint status",
             "etcdctl endpoint health")) {
       rehearse(there, line.split(" "));
     }
@@ -93,7 +94,7 @@ final class Rehearsal {
   private static void rehearse(String endpoints, String... words) {
     Main.run(
         words,
-        Map.of("KELVIN_ENDPOINTS", endpoints),
+        Map.of("KELVIN_ENDPOINTS", endpoints, "ETCDCTL_ENDPOINTS", endpoints),
         new ByteArrayInputStream("value(k) = \"v\"\n\nput k v\n".getBytes(StandardCharsets.UTF_8)),
         OutputStream.nullOutputStream(),
         new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8));

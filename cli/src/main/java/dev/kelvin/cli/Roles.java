@@ -45,6 +45,9 @@ final class Roles {
   static void show(String role, Session session) throws IOException {
     var request = AuthRoleGetRequest.newBuilder().setRole(role).build();
     var response = session.client().call(Method.ROLE_GET, request);
+    if (session.dumped(response)) {
+      return;
+    }
     var permissions = response.getPermList();
     if (session.json()) {
       session.println(
@@ -103,7 +106,9 @@ final class Roles {
   static int list(Given given, Session session) throws IOException {
     var request = AuthRoleListRequest.getDefaultInstance();
     var response = session.client().call(Method.ROLE_LIST, request);
-    session.names("roles", response.getRolesList(), response.getHeader());
+    if (!session.dumped(response)) {
+      session.names("roles", response.getRolesList(), response.getHeader());
+    }
     return Exit.OK;
   }
 
@@ -148,7 +153,7 @@ final class Roles {
     var response = session.client().call(Method.ROLE_REVOKE_PERMISSION, request);
     if (session.json()) {
       session.println(Json.withHeader(response.getHeader()).toString());
-    } else {
+    } else if (!session.dumped(response.getHeader())) {
       session.print("Permission of " + (range.single() ? "key " : "range "));
       // As it was typed: for all keys, the request has another key than an empty one.
       print(new Keys.Range(ByteString.copyFrom(given.bytes(1)), range.end()), session);

@@ -1,5 +1,6 @@
 package dev.kelvin.cli;
 
+import com.google.protobuf.MessageLite;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.Credentials;
 import dev.kelvin.client.Endpoint;
@@ -55,13 +56,17 @@ final class Session implements AutoCloseable {
   enum Form {
     PLAIN,
     TABLE,
-    JSON
+    JSON,
+    FIELDS,
+    PROTOBUF
   }
 
   private final Map<String, String> environment;
   private final InputStream in;
   private final OutputStream out;
   private final PrintStream err;
+  private boolean etcdctl;
+  private List<Node> nodes;
   private List<Endpoint> endpoints;
   private Optional<ClientTls> tls = Optional.empty();
   private Optional<Credentials> credentials = Optional.empty();
@@ -85,6 +90,7 @@ final class Session implements AutoCloseable {
    * @throws UsageException if the value of an option is invalid
    */
   void configure(Given given, boolean etcdctl) {
+    this.etcdctl = etcdctl;
     var ofEtcdctl = Variables.ofEtcdctl(environment);
     var variables = etcdctl ? ofEtcdctl : environment;
     tls = TlsOptions.read(given, variables, "");
@@ -95,55 +101,62 @@ final class Session implements AutoCloseable {
         typed
             ? String.join(",", given.values(ENDPOINTS.name()))
             : variables.getOrDefault(variable, "127.0.0.1:2379");
-    try {
-      // As with etcdctl, a certificate means TLS for endpoints that do not say.
-      endpoints = Endpoint.parseList(list, tls.isPresent());
-    } catch (IllegalArgumentException e) {
-      throw new UsageException(spelling + ": " + e.getMessage());
-    }
+    // As with etcdctl, a certificate means TLS for endpoints that do not say.
+    boolean secure = tls.isPresent() || given.text("--insecure-transport").equals("false");
+    nodes = Node.parseList(spelling, list, secure);
+    endpoints = nodes.stream().map(Node::endpoint).toList();
     if (tls.isEmpty() && endpoints.stream().anyMatch(Endpoint::tls)) {
       // etcdctl's endpoints do not count for kelvin, because they may be another cluster.
       tls = TlsOptions.read(given, ofEtcdctl, "https://");
     }
     if (given.has(TIMEOUT.name())) {
-      timeout = duration(TIMEOUT.name(), given.text(TIMEOUT.name()));
+      timeout =
+          Durations.positive(
+              etcdctl ? "--command-timeout" : TIMEOUT.name(), given.text(TIMEOUT.name()));
+    }
+    if (given.has("--dial-timeout")) {
+      var dial = Durations.parse("--dial-timeout", given.text("--dial-timeout"));
+      timeout = dial.compareTo(timeout) > 0 ? dial : timeout;
     }
     credentials =
-        etcdctl ? UserOptions.ofEtcdctl(given, variables) : UserOptions.read(given, variables);
+        etcdctl
+            ? UserOptions.ofEtcdctl(given, variables, this::say)
+            : UserOptions.read(given, variables);
     // The time that somebody takes to type a password does not count.
     deadline = System.nanoTime() + timeout.toNanos();
+    configureOutput(given);
+  }
+
+  /** Reads only the options for the output. */
+  void configureOutput(Given given) {
     form =
         switch (given.text(OUTPUT.name())) {
-          case "plain" -> Form.PLAIN;
+          case "plain", "simple" -> Form.PLAIN;
           case "table" -> Form.TABLE;
           case "json" -> Form.JSON;
+          case "fields" -> Form.FIELDS;
+          case "protobuf" -> Form.PROTOBUF;
           default -> null;
         };
     hex = given.flag(HEX.name());
   }
 
-  private static Duration duration(String what, String text) {
-    var problem = what + ": must be a duration as 500ms, 5s or 1m, got \"" + text + "\"";
-    int digits = 0;
-    while (digits < text.length() && Character.isDigit(text.charAt(digits))) {
-      digits++;
-    }
-    // With more digits, the nanoseconds of so many minutes do not fit into a long.
-    if (digits == 0 || digits > 8) {
-      throw new UsageException(problem);
-    }
-    long number = Long.parseLong(text.substring(0, digits));
-    var duration =
-        switch (text.substring(digits)) {
-          case "ms" -> Duration.ofMillis(number);
-          case "s" -> Duration.ofSeconds(number);
-          case "m" -> Duration.ofMinutes(number);
-          default -> throw new UsageException(problem);
-        };
-    if (duration.isZero()) {
-      throw new UsageException(problem);
-    }
-    return duration;
+  /** Whether the program runs under the name etcdctl. */
+  boolean etcdctl() {
+    return etcdctl;
+  }
+
+  Map<String, String> environment() {
+    return environment;
+  }
+
+  Duration timeout() {
+    return timeout;
+  }
+
+  /** The endpoints, with their names as they were typed. */
+  List<Node> nodes() {
+    return nodes;
   }
 
   List<Endpoint> endpoints() {
@@ -174,6 +187,20 @@ final class Session implements AutoCloseable {
     return form == Form.JSON;
   }
 
+  boolean fields() {
+    return form == Form.FIELDS;
+  }
+
+  /** Prints a response if the format is fields or protobuf. Returns whether it is. */
+  boolean dumped(MessageLite response) throws IOException {
+    if (fields()) {
+      print(new Fields(this).message(response).toString());
+    } else if (form == Form.PROTOBUF) {
+      response.writeTo(out);
+    }
+    return fields() || form == Form.PROTOBUF;
+  }
+
   boolean hex() {
     return hex;
   }
@@ -202,9 +229,13 @@ final class Session implements AutoCloseable {
     out.write('\n');
   }
 
-  /** Prints that a change was made: the text, or the header of the response in JSON. */
+  /**
+   * Prints that a change was made: the text, or the header of the response in JSON or as fields.
+   */
   void done(String text, ResponseHeader header) throws IOException {
-    println(json() ? Json.withHeader(header).toString() : text);
+    if (!dumped(header)) {
+      println(json() ? Json.withHeader(header).toString() : text);
+    }
   }
 
   /**

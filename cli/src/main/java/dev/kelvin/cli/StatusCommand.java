@@ -50,7 +50,7 @@ final class StatusCommand {
     switch (session.form(Session.Form.TABLE)) {
       case JSON -> json(found, session);
       case TABLE -> table(found, session);
-      case PLAIN -> plain(found, session);
+      default -> plain(found, session);
     }
     if (found.stream().noneMatch(Found::answered)) {
       return Exit.NO_ENDPOINT;
@@ -119,7 +119,7 @@ final class StatusCommand {
     session.print(table.toString());
   }
 
-  /** Prints one line for each node, as {@code etcdctl endpoint status} does. */
+  /** Prints one line for each node. */
   private static void plain(List<Found> found, Session session) throws IOException {
     for (var node : found) {
       var status = node.status;
@@ -147,22 +147,24 @@ final class StatusCommand {
       var status = node.status;
       var json = new Json().string("Endpoint", node.endpoint.toString());
       if (status != null) {
-        json.object(
-            "Status",
-            Json.withHeader(status.getHeader())
-                .string("version", status.getVersion())
-                .number("dbSize", status.getDbSize())
-                .unsigned("leader", status.getLeader())
-                .unsigned("raftIndex", status.getRaftIndex())
-                .unsigned("raftTerm", status.getRaftTerm())
-                .unsigned("raftAppliedIndex", status.getRaftAppliedIndex())
-                .strings("errors", status.getErrorsList())
-                .number("dbSizeInUse", status.getDbSizeInUse())
-                .flag("isLearner", status.getIsLearner())
-                .string("storageVersion", status.getStorageVersion()));
+        json.object("Status", json(status));
       }
       all.add(json.toString());
     }
     session.println("[" + String.join(",", all) + "]");
+  }
+
+  static Json json(StatusResponse status) {
+    return Json.withHeader(status.getHeader())
+        .string("version", status.getVersion())
+        .number("dbSize", status.getDbSize())
+        .unsigned("leader", status.getLeader())
+        .unsigned("raftIndex", status.getRaftIndex())
+        .unsigned("raftTerm", status.getRaftTerm())
+        .unsigned("raftAppliedIndex", status.getRaftAppliedIndex())
+        .strings("errors", status.getErrorsList())
+        .number("dbSizeInUse", status.getDbSizeInUse())
+        .flag("isLearner", status.getIsLearner())
+        .string("storageVersion", status.getStorageVersion());
   }
 }

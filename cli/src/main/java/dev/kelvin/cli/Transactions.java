@@ -7,30 +7,54 @@ import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.UsageException;
 import dev.kelvin.proto.etcdserverpb.ResponseOp;
 import dev.kelvin.proto.etcdserverpb.TxnResponse;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /** The command {@code txn}. */
 final class Transactions {
   private Transactions() {}
 
   static int run(Given given, Session session) throws IOException {
-    var transaction = read(session);
+    var transaction = read(given, session);
     var response = session.client().call(Method.TXN, transaction.request());
     if (session.form(Session.Form.PLAIN) == Session.Form.JSON) {
       var json = Json.withHeader(response.getHeader());
       content(json, response);
       session.println(json.toString());
-    } else {
+    } else if (!session.dumped(response)) {
       show(transaction, response, session);
     }
     return response.getSucceeded() ? Exit.OK : Exit.COMPARE_FAILED;
   }
 
-  private static Transaction read(Session session) throws IOException {
+  /** Asks for the three parts with etcdctl's questions, and reads each up to its empty line. */
+  private static byte[] ask(Session session) throws IOException {
+    var in = new BufferedReader(new InputStreamReader(session.in(), StandardCharsets.ISO_8859_1));
+    var text = new StringBuilder();
+    var requests = " requests (get, put, del):";
+    for (var question : List.of("compares:", "success" + requests, "failure" + requests)) {
+      session.println(question);
+      session.out().flush();
+      for (var line = in.readLine(); line != null && !line.isBlank(); line = in.readLine()) {
+        text.append(line).append('\n');
+      }
+      text.append('\n');
+    }
+    // The parser refuses a fourth part.
+    while (in.ready()) {
+      text.append((char) in.read());
+    }
+    return text.toString().getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  private static Transaction read(Given given, Session session) throws IOException {
     byte[] text;
     try {
-      text = SavedText.utf8(session.in().readAllBytes());
+      text =
+          SavedText.utf8(given.flag("--interactive") ? ask(session) : session.in().readAllBytes());
     } catch (IllegalArgumentException e) {
       throw new UsageException("standard input " + e.getMessage());
     }

@@ -7,6 +7,7 @@ import dev.kelvin.commandline.UsageException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The options for the user who logs in. They have the names of etcdctl. */
 public final class UserOptions {
@@ -46,8 +47,16 @@ public final class UserOptions {
    * Reads the options and variables of etcdctl. Scripts name a user also for clusters without
    * users. So there is no login if the password is missing and nobody can be asked for it.
    */
-  static Optional<Credentials> ofEtcdctl(Given given, Map<String, String> variables) {
-    return named(given, variables).flatMap(UserOptions::withPassword);
+  static Optional<Credentials> ofEtcdctl(
+      Given given, Map<String, String> variables, Consumer<String> warn) {
+    var user = named(given, variables);
+    var complete = user.flatMap(UserOptions::withPassword);
+    if (user.isPresent() && complete.isEmpty()) {
+      warn.accept("--user has no effect without a password");
+    } else if (user.isEmpty() && !Variables.text(PASSWORD, given, variables).isEmpty()) {
+      warn.accept("--password has no effect without --user");
+    }
+    return complete;
   }
 
   /** Returns the user that is given, whose password can be empty. */

@@ -32,7 +32,7 @@ public final class Variables {
   /** Returns the environment as {@code kelvin} would have it if it had etcdctl's variables. */
   static Map<String, String> ofEtcdctl(Map<String, String> environment) {
     return environment.entrySet().stream()
-        .filter(variable -> variable.getKey().startsWith(ETCDCTL))
+        .filter(variable -> variable.getKey().startsWith(ETCDCTL) && !variable.getValue().isEmpty())
         .collect(
             Collectors.toMap(
                 variable -> KELVIN + variable.getKey().substring(ETCDCTL.length()),

@@ -21,6 +21,7 @@ import java.io.IOException;
 final class Watching {
   private final Keys.Range range;
   private final boolean before;
+  private final Given given;
   private final Session session;
 
   /** The revision to show next; 0 while it is not known. */
@@ -36,6 +37,7 @@ final class Watching {
   private boolean begun;
 
   private Watching(Given given, Session session) {
+    this.given = given;
     this.session = session;
     range = Keys.Range.of(given);
     before = given.flag("--prev-kv");
@@ -95,9 +97,7 @@ final class Watching {
         ended(response, exchange);
       }
       begun = true;
-      for (var event : response.getEventsList()) {
-        take(event);
-      }
+      show(response);
       session.out().flush();
       long revision = response.getHeader().getRevision();
       if (response.getEventsCount() > 0) {
@@ -116,13 +116,27 @@ final class Watching {
     }
   }
 
-  private void take(Event event) throws IOException {
+  /** Shows the events of a response that were not shown before. */
+  private void show(WatchResponse response) throws IOException {
+    var fresh = WatchResponse.newBuilder().setHeader(response.getHeader());
+    response.getEventsList().forEach(event -> take(event, fresh));
+    boolean progress = response.getEventsCount() == 0 && !response.getCreated();
+    if (!session.etcdctl()) {
+      for (var event : fresh.getEventsList()) {
+        show(event, session);
+      }
+    } else if (fresh.getEventsCount() > 0 || progress) {
+      EtcdctlEvents.show(fresh.build(), given, session);
+    }
+  }
+
+  private void take(Event event, WatchResponse.Builder fresh) {
     if (event.getKv().getModRevision() != next) {
       begin(event.getKv().getModRevision());
     }
     seen++;
     if (seen > shown) {
-      show(event);
+      fresh.addEvents(event);
       shown = seen;
     }
   }
@@ -173,7 +187,7 @@ final class Watching {
     throw new Lost(reason, null);
   }
 
-  private void show(Event event) throws IOException {
+  static void show(Event event, Session session) throws IOException {
     var type = event.getType().name();
     switch (session.form(Session.Form.PLAIN)) {
       case JSON -> {
@@ -193,7 +207,7 @@ final class Watching {
                   + Keys.cell(event.getKv().getKey(), session)
                   + "  "
                   + Keys.cell(event.getKv().getValue(), session));
-      case PLAIN -> {
+      default -> {
         session.println(type);
         if (event.hasPrevKv()) {
           Keys.show(event.getPrevKv(), session);

@@ -46,7 +46,7 @@ public record Option(
     return !help.isEmpty();
   }
 
-  boolean isFlag() {
+  public boolean isFlag() {
     return parameter.isEmpty();
   }
 
