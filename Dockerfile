@@ -93,6 +93,7 @@ RUN /opt/kelvin/prepare && \
     ln -s /opt/kelvin/kelvin /usr/local/bin/ && \
     ln -s /opt/kelvin/kelvin /usr/local/bin/etcd && \
     ln -s /opt/kelvin/kelvin /usr/local/bin/etcdctl && \
+    ln -s /opt/kelvin/kelvin /usr/local/bin/etcdutl && \
     ln -s /opt/kelvin/native/librocksdbjni.so /usr/lib/
 USER 65532:65532
 ENV ROCKSDB_MUSL_LIBC=false

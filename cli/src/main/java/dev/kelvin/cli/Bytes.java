@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 
 /** Formats bytes, IDs and sizes for the output. */
-final class Bytes {
+public final class Bytes {
   private Bytes() {}
 
   /**
@@ -79,7 +79,7 @@ final class Bytes {
   }
 
   /** Formats a size as etcdctl does: in powers of 1000, with one decimal below 10. */
-  static String decimalSize(long bytes) {
+  public static String decimalSize(long bytes) {
     if (bytes < 1000) {
       return bytes + " B";
     }

@@ -177,7 +177,8 @@ public final class Commands {
                       Snapshots::save,
                       "Writes all data to a file.",
                       "To restore it: kelvin server --bootstrap --from-snapshot FILE"),
-                  ofNode("status", "Checks a snapshot file and shows what is in it.")),
+                  ofNode("status", "Checks a snapshot file and shows what is in it."),
+                  ofNode("convert", "Writes a snapshot file in etcd's format.")),
               Command.group(
                   "auth",
                   "Switches authentication on and off.",
@@ -234,6 +235,7 @@ public final class Commands {
                       .with(PREFIX, FROM_KEY)),
               ofNode("server", "Runs a node."),
               ofNode("etcd", "Runs a node with etcd's flags."),
+              ofNode("etcdutl", "Checks and restores snapshots with etcdutl's flags."),
               ofNode("admin", "Manages a node, or the cluster through it."),
               ofNode("inspect", "Shows what is in the data directory of a stopped node."),
               ofNode("completion", "Prints a script for command completion in bash or zsh.")),

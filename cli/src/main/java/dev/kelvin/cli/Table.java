@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Formats rows under a header, in aligned columns. */
-final class Table {
+public final class Table {
   private final List<List<String>> rows = new ArrayList<>();
 
-  Table(String... head) {
+  public Table(String... head) {
     rows.add(List.of(head));
   }
 
-  Table row(String... cells) {
+  public Table row(String... cells) {
     rows.add(List.of(cells));
     return this;
   }
@@ -36,7 +36,7 @@ final class Table {
    * Formats the table as etcdctl does: with lines, a centred header, and cells that end at the
    * right.
    */
-  String framed() {
+  public String framed() {
     var widths = widths();
     var rule = new StringBuilder("+");
     for (int width : widths) {

@@ -2,11 +2,13 @@ package dev.kelvin.admin;
 
 import dev.kelvin.datadir.DiskFullException;
 import dev.kelvin.datadir.Ids;
+import dev.kelvin.datadir.StartException;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerChannels;
 import dev.kelvin.proto.care.State;
 import dev.kelvin.proto.care.StatusResponse;
+import dev.kelvin.store.snapshot.Restoration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -43,6 +45,7 @@ public final class Founding {
   private final AdminClient client;
   private final PeerChannels channels;
   private final List<PeerAddress> others;
+  private final Optional<Restoration> restoration;
 
   /** The last state that was logged for each node. */
   private final Map<PeerAddress, State> logged = new HashMap<>();
@@ -53,7 +56,12 @@ public final class Founding {
    * @param others all other nodes of the new cluster
    */
   public Founding(
-      ManagedNode node, AdminClient client, PeerChannels channels, List<PeerAddress> others) {
+      ManagedNode node,
+      AdminClient client,
+      PeerChannels channels,
+      List<PeerAddress> others,
+      Optional<Restoration> restoration) {
+    this.restoration = restoration;
     this.node = node;
     this.client = client;
     this.channels = channels;
@@ -132,14 +140,26 @@ public final class Founding {
     return answer
         .completeOnTimeout(Optional.empty(), ANSWER_SECONDS, TimeUnit.SECONDS)
         .join()
-        .map(StatusResponse::getState)
+        .map(status -> checked(address, status))
         .orElse(State.STATE_UNSPECIFIED);
+  }
+
+  private State checked(PeerAddress address, StatusResponse status) {
+    if (status.getRestored() && status.getState() == State.JOINING && restoration.isEmpty()) {
+      throw new StartException(
+          "%s was restored from a snapshot, and this node would found its cluster empty; restore the same snapshot here"
+              .formatted(address));
+    }
+    return status.getState();
   }
 
   private void carryOut(Step step) {
     try {
       switch (step) {
-        case FOUND -> node.found(Ids.random(), node.rootHash());
+        case FOUND ->
+            restoration.ifPresentOrElse(
+                from -> node.restorer().restore(Ids.random(), from, node.rootHash()),
+                () -> node.found(Ids.random(), node.rootHash()));
         case JOIN -> node.ask(others, node.credentials());
         case WAIT -> {}
       }

@@ -8,7 +8,7 @@ import dev.kelvin.store.model.Member;
 import dev.kelvin.store.model.NoSpaceException;
 import dev.kelvin.store.snapshot.BadSnapshotFileException;
 import dev.kelvin.store.snapshot.Restoration;
-import dev.kelvin.store.snapshot.SnapshotFile;
+import dev.kelvin.store.snapshot.SnapshotHeader;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -64,9 +64,9 @@ public final class SnapshotRestorer {
     var self = node.founder();
     LOG.infof("founding cluster %016x as member %016x from %s", clusterId, self.id(), from.file());
     directory.clear(self.incarnation());
-    SnapshotFile.Summary summary;
+    SnapshotHeader header;
     try {
-      summary = Storage.restore(directory, settings, clusterId, self, from, rootHash);
+      header = Storage.restore(directory, settings, clusterId, self, from, rootHash);
     } catch (BadSnapshotFileException | NoSpaceException | UncheckedIOException e) {
       directory.clear(self.incarnation());
       var remedy =
@@ -74,12 +74,12 @@ public final class SnapshotRestorer {
       throw new StartException(
           "cannot found a cluster from a snapshot: " + e.getMessage() + remedy, e);
     }
-    var header = summary.header();
+
     LOG.infof(
-        "took over %d keys and %d leases of cluster %016x at revision %d%s",
+        "took over %d keys and %d leases of %s at revision %d%s",
         header.keys(),
         header.leases(),
-        header.cluster(),
+        header.cluster() == 0 ? "etcd" : "cluster %016x".formatted(header.cluster()),
         header.revision(),
         from.bump() == 0
             ? ""

@@ -35,6 +35,7 @@ public final class StatusReport {
             .setJsonAddress(config.advertisedAddresses().jsonAddress())
             .setPeerUrl(config.advertisedAddresses().peerUrl())
             .setFormat(MemberRegistration.FORMAT)
+            .setRestored(config.restoration().isPresent())
             .setCertificates(config.peerTls().digest())
             .setMaxRecoveryBump(RevisionBump.MAX)
             .setDamage(node.damage())

@@ -29,7 +29,7 @@ public final class AuthChanges {
   public static final int MAX_USER_NAME = 1024;
 
   /** Limit for all users and roles in bytes: each change writes all of them. */
-  static final int MAX_BYTES = 4 << 20;
+  public static final int MAX_BYTES = 4 << 20;
 
   private static final Comparator<Permission> BY_KEY =
       Comparator.comparing(Permission::getKey, ByteString.unsignedLexicographicalComparator());

@@ -17,7 +17,8 @@ import java.util.Optional;
  * @param join members to ask for admission; empty if the node does not join
  * @param initialMembers the other nodes of a new cluster, if this one is to found it. It does so
  *     when they all ask to join.
- * @param restoration snapshot file to found the cluster from; only with {@code bootstrap}
+ * @param restoration snapshot file to found the cluster from. With {@code join}, the founder must
+ *     have one, too.
  * @param peerTls the TLS of the port for other nodes
  */
 public record NodeConfig(

@@ -30,7 +30,7 @@ import org.jboss.logging.Logger;
  */
 public final class DataDirectory implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger("kelvin.member");
-  private static final String IDENTITY = "identity";
+  static final String IDENTITY = "identity";
   private static final String DAMAGED_DATA = "set-aside-damaged-%016x-";
 
   private final Path path;
@@ -85,16 +85,18 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Refuses the directory of an etcd member. To found a cluster there would look like a start
-   * without any data, and etcd would find files that it does not know.
+   * Refuses the directory of an etcd member, unless {@link EtcdDirectory} has accepted it. To found
+   * a cluster there would look like a start without any data, and etcd would find files that it
+   * does not know.
    *
    * @throws StartException if the directory is that of an etcd member
    */
-  public static void refuseEtcd(Path path) {
+  static void refuseEtcd(Path path) {
     if (Files.exists(path.resolve("member").resolve("snap"))
-        && Files.notExists(path.resolve(IDENTITY))) {
+        && Files.notExists(path.resolve(IDENTITY))
+        && Files.notExists(path.resolve(EtcdDirectory.IMPORTED))) {
       throw new StartException(
-          "data directory %s holds an etcd member, whose files Kelvin cannot read; give this node another directory with --data-dir, and copy the keys from the running etcd: etcdctl --endpoints=ETCD make-mirror KELVIN"
+          "data directory %s holds an etcd member; kelvin etcd imports it if member/snap/db is there and can be read. Otherwise give this node another directory with --data-dir"
               .formatted(path));
     }
   }

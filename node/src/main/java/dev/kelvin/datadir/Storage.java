@@ -21,7 +21,7 @@ import dev.kelvin.store.rocks.FileStoreDirectory;
 import dev.kelvin.store.rocks.StoreConfig;
 import dev.kelvin.store.snapshot.Restoration;
 import dev.kelvin.store.snapshot.RevisionBump;
-import dev.kelvin.store.snapshot.SnapshotFile;
+import dev.kelvin.store.snapshot.SnapshotHeader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,14 +110,14 @@ public final class Storage {
    * @throws dev.kelvin.store.snapshot.BadSnapshotFileException if the file is damaged or incomplete
    * @throws NoSpaceException if the disk has too little space
    */
-  public static SnapshotFile.Summary restore(
+  public static SnapshotHeader restore(
       DataDirectory directory,
       StorageSettings settings,
       long clusterId,
       Member first,
       Restoration from,
       Optional<String> rootHash) {
-    var summary =
+    var header =
         from.restore(
             FileStoreDirectory.open(directory.store()),
             storeConfig(settings),
@@ -131,7 +131,7 @@ public final class Storage {
             at.index(),
             at.term())
         .close();
-    return summary;
+    return header;
   }
 
   /** Creates the empty log of a member that gets its data from the leader. */

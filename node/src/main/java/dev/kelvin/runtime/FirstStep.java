@@ -64,7 +64,7 @@ final class FirstStep {
   /** Returns false if the options say nothing. The node then waits for a command. */
   boolean take() {
     long incarnation = node.identity().incarnation();
-    if (config.restoration().isPresent()) {
+    if (config.restoration().isPresent() && config.bootstrap()) {
       node.restorer().restore(Ids.random(), config.restoration().get(), node.rootHash());
     } else if (config.bootstrap()) {
       long clusterId = Ids.random();
@@ -75,7 +75,7 @@ final class FirstStep {
       LOG.infof(
           "found an empty disk; founding a cluster as soon as %s ask to join",
           PeerAddress.list(config.initialMembers()));
-      new Founding(node, others, channels, config.initialMembers()).start();
+      new Founding(node, others, channels, config.initialMembers(), config.restoration()).start();
     } else if (!config.join().isEmpty()) {
       LOG.infof("found an empty disk; asking to join at %s", config.join());
       whenThereIsSpace(

@@ -65,7 +65,7 @@ class DataDirectoryTest {
             () -> DataDirectory.open(dir), () -> DataDirectory.inspect(dir).storedIdentity())) {
       var refusal = assertThrows(StartException.class, start).getMessage();
       assertTrue(refusal.contains(dir + " holds an etcd member"), refusal);
-      assertTrue(refusal.contains("make-mirror"), refusal);
+      assertTrue(refusal.contains("kelvin etcd imports it"), refusal);
     }
     try (var files = Files.list(dir)) {
       assertEquals(List.of(dir.resolve("member")), files.toList());

@@ -37,7 +37,14 @@ public final class RandomRequests {
 
   private final Random random;
 
+  private final long[] leases;
+
   public RandomRequests(Random random) {
+    this(random, LEASES);
+  }
+
+  public RandomRequests(Random random, long... leases) {
+    this.leases = leases;
     this.random = random;
   }
 
@@ -79,7 +86,7 @@ public final class RandomRequests {
 
   /** One of few, so that it often exists. */
   long lease() {
-    return LEASES[random.nextInt(LEASES.length)];
+    return leases[random.nextInt(leases.length)];
   }
 
   /** What a leader does by itself; in one of several cases it was decided in another term. */

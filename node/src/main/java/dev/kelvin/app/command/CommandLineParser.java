@@ -4,7 +4,9 @@ import dev.kelvin.cli.Exit;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Invocation;
 import dev.kelvin.commandline.UsageException;
+import dev.kelvin.store.snapshot.BadSnapshotFileException;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * Parses the command line, before Quarkus starts. The commands for clients are in {@link
@@ -21,6 +23,7 @@ public final class CommandLineParser {
           AdminCommand.COMMAND,
           InspectCommand.COMMAND,
           SnapshotCommand.COMMAND,
+          EtcdutlCommand.COMMAND,
           CompletionCommand.COMMAND,
           TrainCommand.COMMAND);
 
@@ -32,7 +35,10 @@ public final class CommandLineParser {
     }
     try {
       boolean etcd = args[0].equals(EtcdCommand.COMMAND.name());
-      var words = Arrays.stream(args);
+      var words =
+          args[0].equals(EtcdutlCommand.COMMAND.name())
+              ? EtcdutlCommand.inOrder(List.of(args)).stream()
+              : Arrays.stream(args);
       var spelled = etcd ? words.map(EtcdCommand::word) : words.flatMap(ArgumentFile::expand);
       var invocation = Invocation.parse(KELVIN, spelled.toList());
       if (invocation.text() == null) {
@@ -45,6 +51,9 @@ public final class CommandLineParser {
       console.out().print(invocation.text());
       console.out().flush();
       return ParsedCommandLine.exit(Exit.OK);
+    } catch (BadSnapshotFileException e) {
+      console.say(e.getMessage());
+      return ParsedCommandLine.exit(Exit.FAILURE);
     } catch (UsageException e) {
       console.say(e.nodeMessage());
       return ParsedCommandLine.exit(Exit.USAGE);
@@ -57,6 +66,7 @@ public final class CommandLineParser {
       return false;
     }
     // `kelvin snapshot save` is for clients.
-    return !args[0].equals("snapshot") || args.length > 1 && args[1].equals("status");
+    return !args[0].equals("snapshot")
+        || args.length > 1 && SnapshotCommand.COMMAND.command(args[1]).isPresent();
   }
 }

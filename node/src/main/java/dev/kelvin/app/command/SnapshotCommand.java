@@ -4,17 +4,14 @@ import dev.kelvin.cli.Exit;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
-import dev.kelvin.store.snapshot.BadSnapshotFileException;
+import dev.kelvin.store.snapshot.EtcdSnapshots;
 import dev.kelvin.store.snapshot.SnapshotFile;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 
-/**
- * The command {@code kelvin snapshot status FILE}. It verifies a snapshot file and shows what is in
- * it.
- */
+/** The commands of {@code kelvin snapshot} that need only files. */
 final class SnapshotCommand {
   private static final Option OUTPUT =
       Option.choice("--output", List.of("table", "json"), "The output format. Default: table.")
@@ -32,22 +29,39 @@ final class SnapshotCommand {
                   "The file is from kelvin snapshot save or etcdctl snapshot save.",
                   "To create a cluster from it: kelvin server --bootstrap --from-snapshot FILE",
                   "Exit code: 0 if the file is complete and undamaged, otherwise 1.")
-              .with(OUTPUT));
+              .with(OUTPUT),
+          Command.<Action>of(
+              "convert",
+              "FILE OUTPUT",
+              SnapshotCommand::convert,
+              "Writes a snapshot of Kelvin in etcd's format, which etcdutl restores."));
+
+  /** What etcd allows without {@code --quota-backend-bytes}. */
+  private static final long ETCD_QUOTA_BYTES = 2L << 30;
 
   private SnapshotCommand() {}
 
-  private static ParsedCommandLine run(Given given, Console console) {
-    SnapshotFile.Summary summary;
-    try {
-      summary = SnapshotFile.check(Path.of(given.parameter(0)));
-    } catch (BadSnapshotFileException e) {
-      console.say(e.getMessage());
-      return ParsedCommandLine.exit(Exit.FAILURE);
+  private static ParsedCommandLine convert(Given given, Console console) {
+    var output = Path.of(given.parameter(1));
+    EtcdSnapshots.convert(Path.of(given.parameter(0)), output);
+    if (output.toFile().length() > ETCD_QUOTA_BYTES) {
+      console.say("the file has more than 2 GiB, so etcd needs a larger --quota-backend-bytes");
     }
-    if (given.text(OUTPUT.name()).equals("json")) {
-      json(summary, console.out());
+    console.out().println("Snapshot saved at " + output);
+    return ParsedCommandLine.exit(Exit.OK);
+  }
+
+  private static ParsedCommandLine run(Given given, Console console) {
+    var file = Path.of(given.parameter(0));
+    boolean json = given.text(OUTPUT.name()).equals("json");
+    if (EtcdSnapshots.is(file)) {
+      console
+          .out()
+          .println(EtcdutlCommand.format(EtcdSnapshots.status(file), json ? "json" : "table"));
+    } else if (json) {
+      json(SnapshotFile.check(file), console.out());
     } else {
-      table(summary, console.out());
+      table(SnapshotFile.check(file), console.out());
     }
     return ParsedCommandLine.exit(Exit.OK);
   }

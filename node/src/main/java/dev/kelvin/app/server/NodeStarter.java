@@ -8,13 +8,16 @@ import dev.kelvin.app.options.ServerOption;
 import dev.kelvin.commandline.Version;
 import dev.kelvin.config.NodeConfig;
 import dev.kelvin.datadir.DataDirectory;
+import dev.kelvin.datadir.EtcdDirectory;
 import dev.kelvin.login.Authenticator;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.runtime.NodeRuntime;
+import dev.kelvin.store.snapshot.Restoration;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -24,8 +27,9 @@ public final class NodeStarter {
 
   public static NodeFactory factory() {
     return options -> {
-      // An etcd keeps its certificates where this node would write its own.
-      DataDirectory.refuseEtcd(options.dataDir());
+      // First, because an etcd keeps its certificates where this node would write its own.
+      var restoration =
+          EtcdDirectory.toImport(options.dataDir(), newMembers(options)).or(options::restoration);
       var tls = TlsOfPorts.open(options);
       var started = new CompletableFuture<NodeRuntime>();
       var authenticator = authenticator(options, () -> started.join().tokenSecret());
@@ -33,7 +37,7 @@ public final class NodeStarter {
       // on.
       var node =
           NodeRuntime.start(
-              config(options, tls),
+              config(options, tls, restoration),
               authenticator,
               _ -> {
                 LogOutput.drain();
@@ -89,7 +93,15 @@ public final class NodeStarter {
     }
   }
 
-  private static NodeConfig config(Options options, TlsOfPorts tls) {
+  /** The size of the new, empty cluster that the options describe; 0 for none. */
+  private static int newMembers(Options options) {
+    int others = options.join().size() + options.initialMembers().size();
+    boolean begins = others > 0 || options.bootstrap() || options.singleNode();
+    return begins && options.restoration().isEmpty() ? 1 + others : 0;
+  }
+
+  private static NodeConfig config(
+      Options options, TlsOfPorts tls, Optional<Restoration> restoration) {
     return new NodeConfig(
         options.name(),
         Version.KELVIN,
@@ -103,7 +115,7 @@ public final class NodeStarter {
         options.replication(),
         options.storage(),
         options.autoCompaction(),
-        options.restoration(),
+        restoration,
         tls.peer(),
         options.guards(),
         options.damage());

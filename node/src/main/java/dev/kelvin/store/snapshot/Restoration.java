@@ -26,7 +26,7 @@ import org.rocksdb.RocksDBException;
 /**
  * Creates the store of a new cluster from a snapshot file.
  *
- * @param file snapshot file
+ * @param file snapshot file of Kelvin or etcd
  * @param bump number of revisions to skip after that of the snapshot, because the old cluster may
  *     have used them since
  * @param markCompacted whether every revision up to the new current one counts as compacted, so
@@ -64,19 +64,22 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
    *     unchanged
    * @throws NoSpaceException when the disk is full; the live database is unchanged
    */
-  public SnapshotFile.Summary restore(
+  public SnapshotHeader restore(
       FileStoreDirectory directory,
       StoreConfig config,
       MemberChange.Found first,
       Optional<String> rootHash) {
     var path = directory.fresh();
     try {
-      var summary = SnapshotFile.extract(file, Path.of(path));
-      prepare(directory, path, config, summary.header(), first, rootHash);
+      var header =
+          EtcdSnapshots.is(file)
+              ? EtcdSnapshots.extract(file, path, config)
+              : SnapshotFile.extract(file, Path.of(path)).header();
+      prepare(directory, path, config, header, first, rootHash);
       var old = directory.live();
       directory.adopt(path);
       directory.discard(old);
-      return summary;
+      return header;
     } catch (RuntimeException e) {
       directory.discard(path);
       throw e;

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -31,14 +30,6 @@ import java.util.zip.CRC32C;
  */
 public final class SnapshotFile {
   private static final int BUFFER = 256 << 10;
-
-  /**
-   * Magic number of bbolt, etcd's database. It comes after the page header in the first page;
-   * little-endian.
-   */
-  private static final int BBOLT_MAGIC = 0xED0CDAED;
-
-  private static final int BBOLT_MAGIC_AT = 16;
 
   private final Path path;
   private final long size;
@@ -204,17 +195,10 @@ public final class SnapshotFile {
     try (var peek = Files.newInputStream(path)) {
       peek.readNBytes(first, 0, first.length);
     }
-    if (first.length == length
-        && ByteBuffer.wrap(first).order(ByteOrder.LITTLE_ENDIAN).getInt(BBOLT_MAGIC_AT)
-            == BBOLT_MAGIC) {
-      throw new BadSnapshotFileException(
-          "%s is a database file of etcd itself, which Kelvin cannot read; to take its data over, run that etcd (etcdutl snapshot restore makes its data directory) beside a Kelvin cluster and copy them: etcdctl --endpoints=ETCD make-mirror KELVIN"
-              .formatted(path));
-    }
     var magic = SnapshotHeader.MAGIC;
     if (first.length < magic.length
         || !Arrays.equals(first, 0, magic.length, magic, 0, magic.length)) {
-      throw new BadSnapshotFileException(path + " is no snapshot of Kelvin");
+      throw new BadSnapshotFileException(path + " is no snapshot of Kelvin or etcd");
     }
     if (first.length < length) {
       throw new BadSnapshotFileException(

@@ -30,8 +30,6 @@ import dev.kelvin.store.rocks.FileStoreDirectory;
 import dev.kelvin.store.rocks.StoreConfig;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -189,15 +187,8 @@ class SnapshotFileTest {
     assertEquals(empty + " is incomplete: it is empty", refusal(empty));
     for (var other : List.of("KEL", "apiVersion: v1\nkind: ConfigMap\n")) {
       var file = file("other", other.getBytes(StandardCharsets.UTF_8));
-      assertEquals(file + " is no snapshot of Kelvin", refusal(file));
+      assertEquals(file + " is no snapshot of Kelvin or etcd", refusal(file));
     }
-    // The first page of a bbolt database: its number, flags, count and overflow, then the magic.
-    var page = ByteBuffer.allocate(32768).order(ByteOrder.LITTLE_ENDIAN);
-    page.putLong(0).putShort((short) 4).putShort((short) 0).putInt(0).putInt(0xED0CDAED).putInt(2);
-    var etcds = file("etcd.db", page.array());
-    assertTrue(
-        refusal(etcds).startsWith(etcds + " is a database file of etcd itself"), refusal(etcds));
-    assertTrue(refusal(etcds).contains("etcdctl --endpoints=ETCD make-mirror KELVIN"));
     byte[] content;
     try (var store = open("store")) {
       fill(store);

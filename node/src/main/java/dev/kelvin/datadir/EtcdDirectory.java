@@ -1,0 +1,185 @@
+package dev.kelvin.datadir;
+
+import com.google.common.hash.Hashing;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import dev.kelvin.store.etcd.EtcdFile;
+import dev.kelvin.store.snapshot.EtcdSnapshots;
+import dev.kelvin.store.snapshot.Restoration;
+import dev.kelvin.store.snapshot.SnapshotFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The folder {@code member} in a data directory: that of a stopped etcd, or one that {@code etcdutl
+ * snapshot restore} has made, be it etcd's or Kelvin's. A node founds its cluster from the database
+ * in it, and never changes the folder.
+ */
+@NullMarked
+public final class EtcdDirectory {
+  /** Notes which database the node has taken. */
+  static final String IMPORTED = "imported";
+
+  private static final String UNFINISHED = "member.restoring";
+  private static final Logger LOG = Logger.getLogger("kelvin.member");
+
+  /** What Kelvin's etcdutl writes in the place of a log. */
+  private static final Path ORDER = EtcdFile.DATABASE.resolveSibling("restore");
+
+  private static final Pattern ORDER_TEXT =
+      Pattern.compile("members=(\\d{1,9})\nbump=(\\d{1,15})\nid=.*\n");
+
+  /** Each transaction of etcd changes one of the first two pages. */
+  private static final int FINGERPRINT_BYTES = 128 << 10;
+
+  private EtcdDirectory() {}
+
+  /**
+   * Makes the folder from a snapshot of Kelvin or etcd. It gets its name when it is whole.
+   *
+   * @param unchecked whether a file of etcd may lack a right SHA-256
+   */
+  public static void restore(Path directory, Restoration from, int members, boolean unchecked)
+      throws IOException {
+    boolean ofEtcd = EtcdSnapshots.is(from.file());
+    if (ofEtcd) {
+      try (var file = EtcdFile.open(from.file())) {
+        if (unchecked) {
+          file.status();
+        } else {
+          file.verify();
+        }
+      }
+    } else {
+      SnapshotFile.check(from.file());
+    }
+    var member = Files.createDirectory(Files.createDirectories(directory).resolve(UNFINISHED));
+    PrivateFiles.restrict(member);
+    try {
+      var snap = Files.createDirectory(member.resolve("snap"));
+      var database = snap.resolve(EtcdFile.DATABASE.getFileName());
+      try (var copy = Files.newOutputStream(database)) {
+        Files.copy(from.file(), copy);
+      }
+      if (ofEtcd) {
+        EtcdFile.seal(database);
+      }
+      var order =
+          Files.writeString(
+              snap.resolve(ORDER.getFileName()),
+              "members=%d\nbump=%d\nid=%016x\n".formatted(members, from.bump(), Ids.random()));
+      for (var written : List.of(database, order, snap, member)) {
+        DataDirectory.sync(written);
+      }
+      Files.move(member, directory.resolve("member"));
+    } catch (IOException e) {
+      MoreFiles.deleteRecursively(member, RecursiveDeleteOption.ALLOW_INSECURE);
+      throw e;
+    }
+    DataDirectory.sync(directory);
+  }
+
+  /**
+   * Returns what a node that starts has to found its cluster from, if it is the founder.
+   *
+   * @param members size of the new cluster that the options describe; 0 for none
+   * @throws StartException if the start would lose data, or leave it unused
+   */
+  public static Optional<Restoration> toImport(Path directory, int members) {
+    var database = directory.resolve(EtcdFile.DATABASE);
+    try {
+      boolean found = Files.isReadable(database);
+      if (!found && !hasTraces(directory)) {
+        return Optional.empty();
+      }
+      // A node whose data was set aside must not bring the old data back.
+      if (isMember(directory) || has(directory, "set-aside-*")) {
+        if (found) {
+          checkUnchanged(directory);
+        }
+        return Optional.empty();
+      }
+      if (!found) {
+        throw new StartException(
+            "data directory %s holds an etcd member or a restore, but this node cannot read %s in it; let it read that file, restore again, or give it an empty directory"
+                .formatted(directory, EtcdFile.DATABASE));
+      }
+      var restoration = read(directory, members);
+      PrivateFiles.write(directory, IMPORTED, fingerprint(directory), "the import cannot begin");
+      return Optional.of(restoration);
+    } catch (IOException e) {
+      throw new StartException(EtcdSnapshots.failure(database, e).getMessage(), e);
+    }
+  }
+
+  /** Whether there is a folder that is unreadable, half restored, or gone before its import. */
+  private static boolean hasTraces(Path directory) throws IOException {
+    return Files.isDirectory(directory)
+        && Files.isReadable(directory)
+        && (!Files.notExists(directory.resolve("member/snap"))
+            || has(directory, "{" + UNFINISHED + "," + IMPORTED + "}"));
+  }
+
+  private static boolean has(Path directory, String glob) throws IOException {
+    try (var files = Files.newDirectoryStream(directory, glob)) {
+      return files.iterator().hasNext();
+    }
+  }
+
+  private static boolean isMember(Path directory) {
+    return Files.exists(directory.resolve(DataDirectory.IDENTITY))
+        && DataDirectory.holdsMember(directory);
+  }
+
+  private static void checkUnchanged(Path directory) throws IOException {
+    var imported = PrivateFiles.read(directory, IMPORTED);
+    if (imported.equals(Optional.of(fingerprint(directory)))) {
+      return;
+    }
+    var choice =
+        "%s has Kelvin's data, and in member/ a database that it has not imported. To go on with Kelvin's data, move member/ away; to import that database, move everything else away"
+            .formatted(directory);
+    if (imported.isPresent()
+        || !isMember(directory)
+        || Files.exists(directory.resolve(ORDER))
+        || EtcdFile.isRestored(directory.resolve(EtcdFile.DATABASE))) {
+      throw new StartException(choice);
+    }
+    // Earlier releases start on such a directory.
+    LOG.warn(choice);
+  }
+
+  private static String fingerprint(Path directory) throws IOException {
+    var file =
+        directory.resolve(Files.exists(directory.resolve(ORDER)) ? ORDER : EtcdFile.DATABASE);
+    return MoreFiles.asByteSource(file).slice(0, FINGERPRINT_BYTES).hash(Hashing.sha256()) + "\n";
+  }
+
+  private static Restoration read(Path directory, int members) throws IOException {
+    var database = directory.resolve(EtcdFile.DATABASE);
+    var order = ORDER_TEXT.matcher(PrivateFiles.read(directory, ORDER.toString()).orElse(""));
+    long bump = 0;
+    int expected;
+    if (order.matches()) {
+      expected = Integer.parseInt(order.group(1));
+      bump = Long.parseLong(order.group(2));
+    } else {
+      try (var file = EtcdFile.open(database)) {
+        expected = file.members();
+      }
+    }
+    if (members != expected) {
+      // Otherwise each member could found a cluster of its own.
+      throw new StartException(
+          "%s is for a cluster of %d: start with an --initial-cluster of that size, and without --from-snapshot or --initial-cluster-state=existing"
+              .formatted(database, expected));
+    }
+    return new Restoration(database, bump, bump > 0);
+  }
+}

@@ -1,0 +1,217 @@
+package dev.kelvin.store.etcd;
+
+import com.google.common.hash.Hashing;
+import com.google.common.io.MoreFiles;
+import dev.kelvin.proto.mvccpb.KeyValue;
+import io.netty.util.collection.LongObjectHashMap;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.zip.CRC32C;
+
+/** A snapshot of etcd, or the database in its data directory. Confined to one thread. */
+public final class EtcdFile implements AutoCloseable {
+  /** Where a data directory has its database. */
+  public static final Path DATABASE = Path.of("member", "snap", "db");
+
+  static final String KEYS = "key";
+  static final String LEASES = "lease";
+  static final String META = "meta";
+  static final String AUTH = "auth";
+  static final String USERS = "authUsers";
+  static final String ROLES = "authRoles";
+  static final String AUTH_ENABLED = "authEnabled";
+  static final String AUTH_REVISION = "authRevision";
+
+  /** The rows that name the last compaction, in their order. */
+  static final List<String> COMPACTIONS = List.of("finishedCompactRev", "scheduledCompactRev");
+
+  /**
+   * What {@code etcdutl snapshot status} shows. It goes by the rows, so a server can have a later
+   * revision and one key less.
+   *
+   * @param version empty before etcd 3.6
+   */
+  public record Status(int hash, long revision, long keys, long bytes, String version) {}
+
+  final Path path;
+  final BoltReader bolt;
+
+  private EtcdFile(Path path) throws IOException {
+    this.path = path;
+    bolt = new BoltReader(path);
+  }
+
+  /** Whether a file begins like a database of etcd. */
+  public static boolean is(Path file) throws IOException {
+    try (var in = Files.newInputStream(file)) {
+      var start =
+          ByteBuffer.wrap(in.readNBytes(Bolt.UNIT_BYTES + Integer.BYTES))
+              .order(ByteOrder.LITTLE_ENDIAN);
+      return start.limit() == Bolt.UNIT_BYTES + Integer.BYTES
+          && start.getInt(Bolt.UNIT_BYTES) == Bolt.MAGIC;
+    }
+  }
+
+  /** Opens a file without the checks of {@link #verify}. */
+  public static EtcdFile open(Path path) throws IOException {
+    var file = new EtcdFile(path);
+    if (!file.bolt.buckets().containsAll(List.of(KEYS, META))) {
+      file.close();
+      throw new UnusableFileException(path, "is damaged, or not of etcd: a bucket is missing");
+    }
+    return file;
+  }
+
+  /** Whether the file ends with a SHA-256, as snapshots do. */
+  public boolean hasDigest() throws IOException {
+    return Files.size(path) % 512 == Bolt.DIGEST_BYTES;
+  }
+
+  /** Ends a database with the SHA-256 of its pages, in place of any that it has. */
+  public static void seal(Path file) throws IOException {
+    long bytes = Files.size(file) / 512 * 512;
+    var digest = Bolt.digest(file, bytes);
+    try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      Channels.newOutputStream(channel.truncate(bytes).position(bytes)).write(digest);
+      channel.force(true);
+    }
+  }
+
+  /** Makes sure that the file lacks nothing: a snapshot by its SHA-256, a database by its log. */
+  public void verify() throws IOException {
+    if (hasDigest()) {
+      long bytes = Files.size(path) - Bolt.DIGEST_BYTES;
+      if (!Arrays.equals(
+          Bolt.digest(path, bytes),
+          MoreFiles.asByteSource(path).slice(bytes, Bolt.DIGEST_BYTES).read())) {
+        // This names the place, if the damage is not within a value.
+        status();
+        throw new UnusableFileException(
+            path, "is damaged: the SHA-256 at byte %d is not that of its content".formatted(bytes));
+      }
+    } else if (path.toAbsolutePath().endsWith(DATABASE)) {
+      members();
+    } else {
+      throw new UnusableFileException(
+          path,
+          "has no SHA-256 at its end. It is cut off, or it is a copy of member/snap/db, which can lack the last writes. Use a file from etcdctl snapshot save, or accept the risk with etcdutl snapshot restore --skip-hash-check");
+    }
+  }
+
+  /**
+   * Returns the size of the cluster whose data directory has this database.
+   *
+   * @throws UnusableFileException unless the database certainly has all writes of that cluster
+   */
+  public int members() throws IOException {
+    var log = EtcdWal.check(path, number(META, "consistent_index"), value(META, "term").length > 0);
+    if (log.isRestored()) {
+      return log.memberChanges();
+    }
+    bolt.scan(
+        "members",
+        (id, _) -> {
+          if (!Long.toHexString(log.member()).equals(new String(id, StandardCharsets.UTF_8))) {
+            throw new UnusableFileException(
+                path,
+                "is of a cluster with other members, which can have later writes. "
+                    + EtcdWal.REMEDY);
+          }
+        });
+    return 1;
+  }
+
+  /** Whether etcd's etcdutl has made a database, and no etcd has run on it. */
+  public static boolean isRestored(Path database) {
+    try {
+      return EtcdWal.check(database, 0, true).isRestored();
+    } catch (IOException used) {
+      return false;
+    }
+  }
+
+  /** Returns an empty value if there is no such row. */
+  byte[] value(String bucket, String name) throws IOException {
+    var found = new ByteArrayOutputStream();
+    bolt.scan(
+        bucket,
+        (key, value) -> {
+          if (name.equals(new String(key, StandardCharsets.UTF_8))) {
+            found.writeBytes(value);
+          }
+        });
+    return found.toByteArray();
+  }
+
+  long number(String bucket, String name) throws IOException {
+    var value = value(bucket, name);
+    return value.length == Long.BYTES ? ByteBuffer.wrap(value).getLong() : 0;
+  }
+
+  /**
+   * Returns the revision of the last compaction, also of an unfinished one; -1 before the first.
+   */
+  long compactRevision() throws IOException {
+    var last = new AtomicLong(-1);
+    bolt.scan(
+        META,
+        (key, value) -> {
+          if (COMPACTIONS.contains(new String(key, StandardCharsets.UTF_8))) {
+            last.accumulateAndGet(RevisionKey.decode(value).revision(), Math::max);
+          }
+        });
+    return last.get();
+  }
+
+  /** Reads all rows. This takes some 40 bytes of memory for each key. */
+  public Status status() throws IOException {
+    var hash = new CRC32C();
+    var revision = new AtomicLong();
+    var keys = new LongObjectHashMap<Boolean>();
+    for (var bucket : bolt.buckets()) {
+      hash.update(bucket.getBytes(StandardCharsets.ISO_8859_1));
+      bolt.scan(
+          bucket,
+          (key, value) -> {
+            hash.update(key);
+            hash.update(value);
+            if (bucket.equals(KEYS)) {
+              var position = RevisionKey.decode(key);
+              revision.set(position.revision());
+              long name =
+                  Hashing.murmur3_128()
+                      .hashBytes(KeyValue.parseFrom(value).getKey().toByteArray())
+                      .asLong();
+              if (position.deletion()) {
+                keys.remove(name);
+              } else {
+                keys.put(name, Boolean.TRUE);
+              }
+            }
+          });
+    }
+    var version = new String(value(META, "storageVersion"), StandardCharsets.UTF_8);
+    return new Status(
+        (int) hash.getValue(),
+        revision.get(),
+        keys.size(),
+        bolt.bytes(),
+        version.replaceAll("[^0-9.]", "?"));
+  }
+
+  @Override
+  public void close() {
+    bolt.close();
+  }
+}
