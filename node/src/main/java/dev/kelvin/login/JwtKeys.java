@@ -15,6 +15,7 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.RSAPublicKeySpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Base64;
+import java.util.List;
 import java.util.regex.Pattern;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -68,7 +69,9 @@ record JwtKeys(Key signing, Key checking) {
       throws IOException, GeneralSecurityException {
     var content =
         block(
-            settings.privateKey(), "PRIVATE KEY", "\"openssl pkey -in FILE\" writes a key as one");
+            settings.privateKey(),
+            KeyFormats.PRIVATE,
+            "\"openssl pkey -in FILE\" writes a key as one");
     return factory.generatePrivate(new PKCS8EncodedKeySpec(content));
   }
 
@@ -78,7 +81,7 @@ record JwtKeys(Key signing, Key checking) {
       var content =
           block(
               settings.publicKey(),
-              "PUBLIC KEY",
+              KeyFormats.PUBLIC,
               "\"openssl pkey -in FILE -pubout\" writes it from the private key");
       return factory.generatePublic(new X509EncodedKeySpec(content));
     }
@@ -86,21 +89,26 @@ record JwtKeys(Key signing, Key checking) {
       return factory.generatePublic(
           new RSAPublicKeySpec(key.getModulus(), key.getPublicExponent()));
     }
+    if (signing != null) {
+      return factory.generatePublic(new X509EncodedKeySpec(KeyFormats.publicKeyOf(signing)));
+    }
     throw new IOException(settings.method() + " needs pub-key, a file with the public key");
   }
 
-  private static byte[] block(Path file, String label, String advice) throws IOException {
-    var blocks = BLOCK.matcher(new String(read(file), StandardCharsets.ISO_8859_1));
-    while (blocks.find()) {
-      if (blocks.group(1).equals(label)) {
+  private static byte[] block(Path file, List<String> labels, String advice) throws IOException {
+    var text = new String(read(file), StandardCharsets.ISO_8859_1);
+    for (var label : labels) {
+      var block = BLOCK.matcher(text).results().filter(b -> b.group(1).equals(label)).findFirst();
+      if (block.isPresent()) {
         try {
-          return Base64.getMimeDecoder().decode(blocks.group(2));
-        } catch (IllegalArgumentException e) {
+          return KeyFormats.standard(label, Base64.getMimeDecoder().decode(block.get().group(2)));
+        } catch (RuntimeException e) {
           throw new IOException(file + ": the " + label + " is damaged", e);
         }
       }
     }
-    throw new IOException("%s has no block \"BEGIN %s\"; %s".formatted(file, label, advice));
+    throw new IOException(
+        "%s has no block \"BEGIN %s\"; %s".formatted(file, labels.getFirst(), advice));
   }
 
   private static byte[] read(Path file) throws IOException {

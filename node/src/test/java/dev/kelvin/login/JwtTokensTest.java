@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import dev.kelvin.auth.AuthState;
 import dev.kelvin.auth.Principal;
+import dev.kelvin.checker.process.TestCa;
 import dev.kelvin.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +20,9 @@ import java.util.Base64;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.sec.ECPrivateKey;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +53,24 @@ class JwtTokensTest {
     return file("public.pem", Pem.write("PUBLIC KEY", keys.getPublic().getEncoded()));
   }
 
+  private Path pem(String label, byte[] content) throws IOException {
+    return file(label, Pem.write(label, content));
+  }
+
+  private Path pkcs1(KeyPair keys) throws IOException {
+    return pem(
+        "RSA PRIVATE KEY",
+        PrivateKeyInfo.getInstance(keys.getPrivate().getEncoded()).getPrivateKey().getOctets());
+  }
+
+  private Path sec1(KeyPair keys) throws IOException {
+    var info = PrivateKeyInfo.getInstance(keys.getPrivate().getEncoded());
+    var secret = ECPrivateKey.getInstance(info.parsePrivateKey()).getKey();
+    return pem(
+        "EC PRIVATE KEY",
+        new ECPrivateKey(256, secret, info.getPrivateKeyAlgorithm().getParameters()).getEncoded());
+  }
+
   private static KeyPair keys(String algorithm, int size) throws Exception {
     var generator = KeyPairGenerator.getInstance(algorithm);
     generator.initialize(size);
@@ -76,6 +98,21 @@ class JwtTokensTest {
           tokens("PS512", publicKey(rsa), privateKey(rsa)),
           tokens("ES256", publicKey(ec), privateKey(ec)),
           tokens("EdDSA", publicKey(ed), privateKey(ed)),
+          tokens("ES256", null, privateKey(ec)),
+          tokens("EdDSA", null, privateKey(ed)),
+          tokens("ES256", null, sec1(ec)),
+          tokens(
+              "RS256",
+              pem(
+                  "RSA PUBLIC KEY",
+                  SubjectPublicKeyInfo.getInstance(rsa.getPublic().getEncoded())
+                      .getPublicKeyData()
+                      .getBytes()),
+              pkcs1(rsa)),
+          tokens(
+              "ES256",
+              new TestCa(dir, "ca").certify("jwt", ec.getPublic(), Duration.ofDays(1), false),
+              privateKey(ec)),
           tokens("HS384", null, secret)
         }) {
       var token = tokens.issue(ANN, 7);
@@ -119,7 +156,7 @@ class JwtTokensTest {
     var rsa = keys("RSA", 2048);
     var other = publicKey(keys("RSA", 2048));
     assertRefused("do not belong together", "RS256", other, privateKey(rsa));
-    assertRefused("needs pub-key", "ES256", null, privateKey(keys("EC", 256)));
+    assertRefused("is damaged", "ES256", null, pem("EC PRIVATE KEY", new byte[] {48, 9}));
     assertRefused("needs priv-key", "HS256", null, null);
     assertRefused("BEGIN PUBLIC KEY", "RS256", file("text", "no key"), null);
     assertRefused("cannot read", "RS256", dir.resolve("none"), null);
