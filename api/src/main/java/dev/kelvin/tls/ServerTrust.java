@@ -22,11 +22,18 @@ public final class ServerTrust extends ForwardingTrust {
     try {
       super.checkServerTrusted(chain, type, engine);
     } catch (CertificateException e) {
+      // Java has accepted the chain, but does not compare a name like my_etcd. grpc-java leaves the
+      // port on such a name.
+      var host = String.valueOf(engine.getPeerHost()).replaceFirst("^([^:]+):[0-9]+$", "$1");
+      if (e.getCause() instanceof IllegalArgumentException
+          && CertificateNames.hosts(chain[0]).stream()
+              .anyMatch(name -> CertificateNames.matches(name, host))) {
+        return;
+      }
       var names = String.join(", ", CertificateNames.of(chain[0]));
       throw new CertificateException(
           "the certificate is for %s, not for %s (%s)"
-              .formatted(
-                  names.isEmpty() ? "no host" : names, engine.getPeerHost(), e.getMessage()));
+              .formatted(names.isEmpty() ? "no host" : names, host, e.getMessage()));
     }
   }
 }

@@ -52,7 +52,7 @@ public final class Trust {
       factory.init(authorities);
       for (var manager : factory.getTrustManagers()) {
         if (manager instanceof X509ExtendedTrustManager extended) {
-          return extended;
+          return new AnyUsageTrust(extended);
         }
       }
       throw new IOException("this Java cannot check certificates");

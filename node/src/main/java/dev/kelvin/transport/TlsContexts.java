@@ -76,6 +76,9 @@ record TlsContexts(
     // Probes and Prometheus have no certificate. The HTTP server itself refuses their requests for
     // keys.
     var requested = checked ? ClientAuth.OPTIONAL : ClientAuth.NONE;
+    var tcp = forNetty(settings, context(credential, clients), false, required);
+    CipherSuites.check(
+        settings.cipherSuites().stream().map(TlsContexts::javaName).toList(), tcp.cipherSuites());
     return new TlsContexts(
         digest,
         credential,
@@ -84,7 +87,7 @@ record TlsContexts(
         // and metrics.
         forNetty(settings, context(credential, clients), false, required, HTTP_1, HTTP_2),
         forNetty(settings, context(credential, clients), false, requested, HTTP_1),
-        forNetty(settings, context(credential, clients), false, required),
+        tcp,
         forNetty(settings, context(shown, nodes), true, ClientAuth.NONE, HTTP_2));
   }
 
@@ -131,32 +134,22 @@ record TlsContexts(
       SSLContext java,
       boolean outgoing,
       ClientAuth certificates,
-      String... protocols)
-      throws IOException {
-    var context =
-        new JdkSslContext(
-            java,
-            outgoing,
-            cipherSuites(settings.cipherSuites()),
-            SupportedCipherSuiteFilter.INSTANCE,
-            protocols.length == 0
-                ? ApplicationProtocolConfig.DISABLED
-                : new ApplicationProtocolConfig(
-                    Protocol.ALPN,
-                    SelectorFailureBehavior.NO_ADVERTISE,
-                    SelectedListenerFailureBehavior.ACCEPT,
-                    protocols),
-            certificates,
-            settings.protocols().toArray(String[]::new),
-            false);
-    for (var suite : settings.cipherSuites()) {
-      if (!context.cipherSuites().contains(javaName(suite))) {
-        throw new IOException(
-            "--cipher-suites: Java does not allow %s; leave it out, or choose from %s"
-                .formatted(suite, String.join(", ", Http2SecurityUtil.CIPHERS)));
-      }
-    }
-    return context;
+      String... protocols) {
+    return new JdkSslContext(
+        java,
+        outgoing,
+        cipherSuites(settings.cipherSuites()),
+        SupportedCipherSuiteFilter.INSTANCE,
+        protocols.length == 0
+            ? ApplicationProtocolConfig.DISABLED
+            : new ApplicationProtocolConfig(
+                Protocol.ALPN,
+                SelectorFailureBehavior.NO_ADVERTISE,
+                SelectedListenerFailureBehavior.ACCEPT,
+                protocols),
+        certificates,
+        settings.protocols().toArray(String[]::new),
+        false);
   }
 
   /** As in etcd, a list without suites of TLS 1.3 does not turn that version off. */

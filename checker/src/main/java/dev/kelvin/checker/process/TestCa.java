@@ -15,6 +15,7 @@ import java.security.PublicKey;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +43,7 @@ public final class TestCa {
   private final X500Principal name;
   private final ContentSigner signer;
   private final Path file;
+  private final List<Extension> extensions = new ArrayList<>();
   private int serialNumber;
   private Instant start = Instant.now().minus(MONTH);
 
@@ -68,6 +70,11 @@ public final class TestCa {
   /** Sets the time from which the next certificates are valid. */
   public void startAt(Instant time) {
     start = time;
+  }
+
+  /** Adds an extension to the next certificates. */
+  public void extend(Extension extension) {
+    extensions.add(extension);
   }
 
   /** Issues a certificate for a host of this name, and for 127.0.0.1. */
@@ -126,6 +133,9 @@ public final class TestCa {
             new X500Principal("CN=" + host),
             key);
     certificate.addExtension(Extension.basicConstraints, true, new BasicConstraints(authority));
+    for (var extension : extensions) {
+      certificate.addExtension(extension);
+    }
     if (names.length > 0) {
       certificate.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
     }
