@@ -57,10 +57,12 @@ class PackagesIT {
   void aDebianMachineRunsTheServiceAndKeepsOnlyItsDataAfterwards() throws Exception {
     try (var machine = new Machine()) {
       // In the place of systemd, which the service tells that it serves.
-      machine.run(
-          "printf \"#!/bin/sh\\n"
-              + "echo \\\"\\$@\\\" >/tmp/notified\\n"
-              + "\" >/usr/local/bin/systemd-notify && chmod +x /usr/local/bin/systemd-notify");
+      machine.start(
+          "root",
+          "perl -MSocket -e \"socket(S, AF_UNIX, SOCK_DGRAM, 0);"
+              + " bind(S, pack_sockaddr_un(q(/tmp/notify))); recv(S, \\$_, 99, 0); print\""
+              + " >/tmp/notified");
+      machine.run("until test -S /tmp/notify; do sleep 0.1; done");
       var before = machine.run(FILES).lines().collect(Collectors.toSet());
       machine.copy(file(".deb"), "/tmp/kelvin.deb");
       machine.run("dpkg --install /tmp/kelvin.deb");
@@ -71,12 +73,12 @@ class PackagesIT {
 
       var unit = machine.run("cat /usr/lib/systemd/system/kelvin.service");
       var command = unit.split("\nExecStart=", 2)[1].lines().findFirst().orElseThrow();
-      machine.start("root", "export NOTIFY_SOCKET=/run/systemd/notify; exec " + command);
+      machine.start("root", "export NOTIFY_SOCKET=/tmp/notify; exec " + command);
       Await.until(
           "the service is ready",
           PATIENCE,
           () -> machine.attempt("cat /tmp/notified").output(),
-          said -> said.equals("--ready\n"));
+          said -> said.equals("READY=1"));
       assertEquals("OK\n", machine.run("kelvin put greeting hello"));
       awaitValue(machine, "kelvin", "hello");
 

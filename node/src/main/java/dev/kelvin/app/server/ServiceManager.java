@@ -9,15 +9,16 @@ final class ServiceManager {
 
   private ServiceManager() {}
 
-  /** Runs systemd's own program, because Java has no datagram sockets of the kind it needs. */
+  /** By default, systemd heeds only a message from the main process. */
   static void ready() {
-    if (System.getenv("NOTIFY_SOCKET") == null) {
+    var socket = System.getenv().getOrDefault("NOTIFY_SOCKET", "");
+    if (socket.isEmpty()) {
       return;
     }
     try {
-      new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();
+      UnixDatagram.send(socket, "READY=1");
     } catch (IOException e) {
-      LOG.warnf("cannot tell systemd that this node serves: %s", e.getMessage());
+      LOG.warnf("cannot tell systemd at %s that this node serves: %s", socket, e.getMessage());
     }
   }
 }
