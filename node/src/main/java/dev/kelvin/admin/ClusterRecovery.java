@@ -15,7 +15,9 @@ import dev.kelvin.store.Store;
 import dev.kelvin.store.command.CommandCodec;
 import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.command.MemberChangeCodec;
+import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.MemberChange;
+import dev.kelvin.store.model.Members;
 import dev.kelvin.store.model.StateMachine;
 import dev.kelvin.store.rocks.FileStoreDirectory;
 import java.util.List;
@@ -59,6 +61,21 @@ public final class ClusterRecovery {
       // A repetition after a crash skips more revisions, which does no harm.
       Storage.bump(directory, settings, identity.bump());
     }
+  }
+
+  /** Returns the members as a recovery would find them, and changes nothing. */
+  static ClusterState membersAtEnd(DurableLog log, Store store, long survivor) {
+    var cluster = store.cluster();
+    long next = store.applied().index() + 1;
+    while (next <= log.lastIndex()) {
+      for (var entry : log.entries(next, log.lastIndex() + 1, BATCH_BYTES)) {
+        if (entry.kind() == EntryKind.MEMBERSHIP && !removes(entry, survivor)) {
+          cluster = Members.apply(cluster, change(entry)).cluster();
+        }
+        next++;
+      }
+    }
+    return cluster;
   }
 
   private static void append(DurableLog log, Identity identity) {

@@ -33,7 +33,11 @@ public final class StatusReport {
             .setLeaderSilenceMs(node.leaderSilenceMillis())
             .setVersion(config.version())
             .setJsonAddress(config.advertisedAddresses().jsonAddress())
-            .setPeerUrl(config.advertisedAddresses().peerUrl())
+            .setPeerUrl(
+                config
+                    .advertisedAddresses()
+                    .peerUrlsOf(identity.memberId(), node.cluster())
+                    .getFirst())
             .setFormat(MemberRegistration.FORMAT)
             .setRestored(config.restoration().isPresent())
             .setCertificates(config.peerTls().digest())

@@ -21,6 +21,8 @@ public final class Health {
   /** How long a ready node may have heard nothing from a leader, in milliseconds. */
   public static final long SILENCE_MILLIS = 10_000;
 
+  public static final String LINEARIZABLE_READ = "linearizable_read";
+
   /** How many committed entries a caught-up voter may still have to apply. */
   private static final long MAX_LAG = 5_000;
 
@@ -64,7 +66,7 @@ public final class Health {
     return List.of(
         corruption,
         serializableRead(node),
-        Check.of("linearizable_read", readAgo(node).isEmpty(), readAgo(node)),
+        Check.of(LINEARIZABLE_READ, readAgo(node).isEmpty(), readAgo(node)),
         Check.of("non_learner", state != NodeState.LEARNER, "not supported for learner"),
         Check.of("voter", state == NodeState.VOTER, "node is " + state),
         caughtUp(node),

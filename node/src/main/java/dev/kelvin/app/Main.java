@@ -11,6 +11,7 @@ import dev.kelvin.app.server.FrameworkSettings;
 import dev.kelvin.app.server.Launch;
 import dev.kelvin.app.server.NodeFactory;
 import dev.kelvin.app.server.NodeStarter;
+import dev.kelvin.app.server.StopSignals;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import java.io.PrintWriter;
@@ -33,6 +34,9 @@ public final class Main {
     // Java would cache a failed DNS lookup for 10 s, but the name of a pod that has moved resolves
     // again soon. Only this security property changes that, and only before the first lookup.
     Security.setProperty("networkaddress.cache.negative.ttl", "0");
+    // Java would refuse a client that asks for a host like my_etcd. A port has one certificate, so
+    // the name decides nothing.
+    System.setProperty("jdk.tls.server.disableExtensions", "server_name");
     var out = new PrintWriter(System.out, true);
     var err = new PrintWriter(System.err, true);
     var parsed = CommandLineParser.parse(args, new Console(System.getenv(), out, err));
@@ -52,6 +56,9 @@ public final class Main {
     if (problem.isPresent()) {
       System.err.println("kelvin: " + problem.get());
       System.exit(1);
+    }
+    if (options.exitZeroWhenStopped()) {
+      StopSignals.exitWithZero();
     }
     FrameworkSettings.of(options).forEach(System::setProperty);
     EarlyLogs.enable(options);

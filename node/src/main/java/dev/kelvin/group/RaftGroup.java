@@ -151,7 +151,11 @@ public final class RaftGroup implements AutoCloseable {
     var transport =
         new GrpcTransport(
             self,
-            config.advertisedAddresses().peerUrl(),
+            () ->
+                config
+                    .advertisedAddresses()
+                    .peerUrlsOf(identity.memberId(), store.cluster())
+                    .getFirst(),
             loops,
             replication.snapshotBytesPerSecond(),
             store::verify,
@@ -277,7 +281,8 @@ public final class RaftGroup implements AutoCloseable {
         secret);
   }
 
-  private static Store openStore(
+  /** Opens the store, and checks that it fits the member and its log. */
+  public static Store openStore(
       DataDirectory directory,
       FileStoreDirectory files,
       StorageSettings storage,

@@ -96,9 +96,10 @@ public final class MemberRegistration {
     // that is not current may show an address to which this member has now returned.
     boolean listed = registered || announced(self.get());
     registered = listed && caughtUp;
+    boolean knowsUrls = caughtUp || !config.advertisedAddresses().keepPeerUrls();
     if (listed && self.get().learner() && identity.get().promote()) {
       promote();
-    } else if (!listed && System.nanoTime() - refusedAt >= REFUSAL_PAUSE) {
+    } else if (!listed && knowsUrls && System.nanoTime() - refusedAt >= REFUSAL_PAUSE) {
       announce();
     } else {
       busy.set(false);
@@ -108,9 +109,13 @@ public final class MemberRegistration {
   private boolean announced(Member self) {
     return self.incarnation() == identity.get().incarnation()
         && self.name().equals(config.name())
-        && self.peerUrls().equals(List.of(config.advertisedAddresses().peerUrl()))
-        && self.clientUrls().equals(List.of(config.advertisedAddresses().clientUrl()))
+        && self.peerUrls().equals(peerUrls())
+        && self.clientUrls().equals(config.advertisedAddresses().clientUrls())
         && self.format() == FORMAT;
+  }
+
+  private List<String> peerUrls() {
+    return config.advertisedAddresses().peerUrlsOf(identity.get().memberId(), cluster.get());
   }
 
   private void promote() {
@@ -136,14 +141,14 @@ public final class MemberRegistration {
   }
 
   private void announce() {
-    var peerUrl = config.advertisedAddresses().peerUrl();
+    var peerUrls = peerUrls();
     var claim =
         new MemberChange.Claim(
             identity.get().memberId(),
             identity.get().incarnation(),
             config.name(),
-            shouldGiveWay.getAsBoolean() ? List.of() : List.of(peerUrl),
-            List.of(config.advertisedAddresses().clientUrl()),
+            shouldGiveWay.getAsBoolean() ? List.of() : peerUrls,
+            config.advertisedAddresses().clientUrls(),
             FORMAT);
     replica.propose(
         CommandKind.MEMBER,
@@ -156,7 +161,7 @@ public final class MemberRegistration {
               if (!error.equals(lastRefusal)) {
                 LOG.warnf(
                     "the cluster refuses to list this member at %s: %s%s",
-                    peerUrl,
+                    String.join(",", peerUrls),
                     error.text(),
                     error.equals(ApiError.PEER_URL_EXISTS)
                         ? ". The member with that address must move or be removed first"

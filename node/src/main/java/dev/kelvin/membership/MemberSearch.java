@@ -168,7 +168,7 @@ public final class MemberSearch {
   }
 
   private Optional<PeerAddress> advertised() {
-    return PeerAddress.first(List.of(config.advertisedAddresses().peerUrl()));
+    return PeerAddress.first(config.advertisedAddresses().peerUrlsOf(self, cluster.get()));
   }
 
   private static Optional<PeerAddress> listed(Member member) {

@@ -25,6 +25,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
 /**
@@ -55,7 +56,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   private record Target(PeerAddress address, PeerLink link) {}
 
   private final PeerIdentity self;
-  private final String ownUrl;
+  private final Supplier<String> ownUrl;
   private final EventLoopGroup loops;
   private final BiConsumer<Long, Status> noStream;
   private final long snapshotRate;
@@ -109,7 +110,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
    */
   public GrpcTransport(
       PeerIdentity self,
-      String ownUrl,
+      Supplier<String> ownUrl,
       EventLoopGroup loops,
       long snapshotRate,
       FileCheck snapshotCheck,
@@ -303,7 +304,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
         .setFrom(self.member())
         .setTo(to)
         .setIncarnation(self.incarnation())
-        .setPeerUrl(ownUrl)
+        .setPeerUrl(ownUrl.get())
         .setReadsAnswers(true)
         .setMinFormat(MessageCodec.MIN_VERSION)
         .setMaxFormat(MessageCodec.MAX_VERSION)

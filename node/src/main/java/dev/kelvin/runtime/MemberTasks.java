@@ -5,6 +5,7 @@ import dev.kelvin.group.RaftGroup;
 import dev.kelvin.membership.CatchUpCheck;
 import dev.kelvin.membership.MemberRegistration;
 import dev.kelvin.membership.MemberSearch;
+import dev.kelvin.membership.NodeState;
 import dev.kelvin.membership.Reconfiguration;
 import dev.kelvin.proto.care.StatusResponse;
 import dev.kelvin.space.LowSpaceHandover;
@@ -34,6 +35,10 @@ final class MemberTasks implements AutoCloseable {
   private final Scrubber scrubber;
   final HashComparison hashes;
   final UserGate gate;
+
+  /** Runs at each look at a member that has caught up and answers clients. */
+  private final Runnable whenServing;
+
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("kelvin-member").daemon().factory());
@@ -45,15 +50,23 @@ final class MemberTasks implements AutoCloseable {
       Reconfiguration changes,
       UserGate gate,
       Runnable whenCaughtUp,
+      Runnable whenServing,
       Consumer<Throwable> fatal) {
     this.gate = gate;
+    this.whenServing = whenServing;
     secret = new SecretDistribution(group);
     hashes = new HashComparison(group.store(), node.memberId(), others);
     scrubber = new Scrubber(group, hashes, fatal);
     this.node = node;
     this.others = others;
     var replica = group.replica();
-    catchUp = new CatchUpCheck(replica, whenCaughtUp);
+    catchUp =
+        new CatchUpCheck(
+            replica,
+            () -> {
+              whenCaughtUp.run();
+              clusterChanged();
+            });
     search =
         new MemberSearch(
             node.memberId(),
@@ -100,7 +113,16 @@ final class MemberTasks implements AutoCloseable {
     secret.advance();
     if (caughtUpAgoMillis() >= 0) {
       gate.lock();
+      if (serves()) {
+        whenServing.run();
+      }
     }
+  }
+
+  /** A learner refuses most requests. It counts only if it is meant to stay one. */
+  private boolean serves() {
+    var state = node.state();
+    return state == NodeState.VOTER || (state == NodeState.LEARNER && !node.identity().promote());
   }
 
   /** Only a read shows that messages reach the leader. Its heartbeats arrive from any address. */

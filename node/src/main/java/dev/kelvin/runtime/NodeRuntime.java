@@ -79,7 +79,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
 
   private Runnable whenRemoved = () -> {};
 
-  /** Completes with the first linearizable read since the start. */
+  /** Completes when the member has caught up and answers clients. */
   private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
 
   /**
@@ -349,7 +349,14 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
     var gate = new UserGate(opened, identity.memberId(), rootHash(), knowsUsers);
     var memberTasks =
         new MemberTasks(
-            this, opened, others, changes, gate, this::hasCaughtUp, nodeLog.events(fatal)::fatal);
+            this,
+            opened,
+            others,
+            changes,
+            gate,
+            this::hasCaughtUp,
+            () -> caughtUp.complete(null),
+            nodeLog.events(fatal)::fatal);
     // The group's threads need this phase as soon as they start.
     phase = new Phase.Running(identity, opened, memberTasks);
     opened.start(identity);
@@ -357,7 +364,6 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
   }
 
   private void hasCaughtUp() {
-    caughtUp.complete(null);
     long cluster = clusterId();
     tasks.offer(() -> directory.deleteDamaged(cluster, _ -> true));
   }

@@ -20,7 +20,6 @@ import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.Member;
 import dev.kelvin.task.RepeatedWarning;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import org.jboss.logging.Logger;
 
@@ -93,8 +92,8 @@ abstract class NodeView implements Node, ManagedNode {
     return new Member(
         Ids.random(),
         config.name(),
-        List.of(config.advertisedAddresses().peerUrl()),
-        List.of(config.advertisedAddresses().clientUrl()),
+        config.advertisedAddresses().peerUrls(),
+        config.advertisedAddresses().clientUrls(),
         false,
         incarnation(),
         MemberRegistration.FORMAT);
@@ -145,8 +144,8 @@ abstract class NodeView implements Node, ManagedNode {
     return JoinRequest.newBuilder()
         .setIncarnation(incarnation())
         .setName(config.name())
-        .addPeerUrls(config.advertisedAddresses().peerUrl())
-        .addClientUrls(config.advertisedAddresses().clientUrl())
+        .addAllPeerUrls(config.advertisedAddresses().peerUrls())
+        .addAllClientUrls(config.advertisedAddresses().clientUrls())
         .setFormat(MemberRegistration.FORMAT)
         .build();
   }

@@ -113,7 +113,8 @@ final class PeerRights {
   private boolean isOfNode(List<X509Certificate> chain) {
     var urls =
         Stream.concat(
-            Stream.of(List.of(node.config.advertisedAddresses().peerUrl())),
+            Stream.of(
+                node.config.advertisedAddresses().peerUrlsOf(node.memberId(), node.cluster())),
             node.cluster().members().stream().map(Member::peerUrls));
     var hosts =
         urls.flatMap(url -> PeerAddress.first(url).stream()).map(PeerAddress::host).toList();

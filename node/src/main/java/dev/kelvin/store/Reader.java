@@ -16,6 +16,7 @@ import dev.kelvin.store.model.Outcome;
 import dev.kelvin.store.model.RangeCursor;
 import dev.kelvin.store.snapshot.SnapshotExport;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -122,6 +123,9 @@ public interface Reader {
 
   /** Reads only memory. */
   int leaseCount();
+
+  /** Returns the number of keys; empty while a large store counts them. Can read the disk. */
+  OptionalLong keyCount();
 
   /** Returns the raised alarms, sorted by member and type. Reads only memory. */
   List<Alarm> alarms();

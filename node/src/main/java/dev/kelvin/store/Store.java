@@ -35,6 +35,7 @@ import dev.kelvin.store.rocks.StoreException;
 import dev.kelvin.store.scan.CachedDatabase;
 import dev.kelvin.store.scan.DatabaseSource;
 import dev.kelvin.store.scan.LeaseRows;
+import dev.kelvin.store.scan.RangeCount;
 import dev.kelvin.store.snapshot.Checkpoints;
 import dev.kelvin.store.snapshot.Exports;
 import dev.kelvin.store.snapshot.SnapshotExport;
@@ -42,6 +43,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -240,6 +242,11 @@ public final class Store implements StateMachine, Reader {
   @Override
   public int leaseCount() {
     return live.leaseCount();
+  }
+
+  @Override
+  public OptionalLong keyCount() {
+    return use(state -> RangeCount.all(state.database()));
   }
 
   @Override

@@ -11,14 +11,16 @@ public final class ListenAddress {
   private ListenAddress() {}
 
   /** Whether a connection with this local address was accepted at one of the listening ones. */
-  public static boolean covers(List<InetSocketAddress> listening, SocketAddress local) {
-    return local instanceof InetSocketAddress at
-        && listening.stream()
-            .anyMatch(
-                address ->
-                    address.equals(at)
-                        || (!address.isUnresolved()
-                            && address.getAddress().isAnyLocalAddress()
-                            && address.getPort() == at.getPort()));
+  public static boolean covers(List<? extends SocketAddress> listening, SocketAddress local) {
+    return listening.stream()
+        .anyMatch(address -> address.equals(local) || isWildcardFor(address, local));
+  }
+
+  private static boolean isWildcardFor(SocketAddress listening, SocketAddress local) {
+    return listening instanceof InetSocketAddress address
+        && local instanceof InetSocketAddress at
+        && !address.isUnresolved()
+        && address.getAddress().isAnyLocalAddress()
+        && address.getPort() == at.getPort();
   }
 }

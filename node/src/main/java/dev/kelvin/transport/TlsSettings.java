@@ -1,6 +1,5 @@
 package dev.kelvin.transport;
 
-import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,6 +16,7 @@ import java.util.stream.Stream;
  * @param cipherSuites empty for the standard ones
  * @param optional whether the port also takes connections without TLS
  * @param plain addresses at which it does so in any case, because their URLs have {@code http://}
+ *     or {@code unix://}
  */
 public record TlsSettings(
     CredentialFiles own,
@@ -26,7 +26,7 @@ public record TlsSettings(
     List<String> protocols,
     List<String> cipherSuites,
     boolean optional,
-    List<InetSocketAddress> plain) {
+    List<SocketAddress> plain) {
   public TlsSettings {
     protocols = List.copyOf(protocols);
     cipherSuites = List.copyOf(cipherSuites);

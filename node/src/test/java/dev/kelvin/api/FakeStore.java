@@ -40,6 +40,7 @@ import dev.kelvin.store.snapshot.SnapshotExport;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -288,6 +289,11 @@ public final class FakeStore implements Reader {
   @Override
   public int leaseCount() {
     return leases.size();
+  }
+
+  @Override
+  public OptionalLong keyCount() {
+    return OptionalLong.of(data.size());
   }
 
   @Override

@@ -18,7 +18,8 @@ class NodeConfigTest {
         "1",
         Path.of("n1"),
         List.of(new PeerAddress("127.0.0.1", 1)),
-        new AdvertisedAddresses("http://127.0.0.1:2", "http://127.0.0.1:1", ""),
+        new AdvertisedAddresses(
+            List.of("http://127.0.0.1:2"), List.of("http://127.0.0.1:1"), false, ""),
         false,
         List.of(),
         List.of(),

@@ -88,7 +88,7 @@ class GrpcTransportTest {
       transport =
           new GrpcTransport(
               new PeerIdentity(CLUSTER, member, incarnation()),
-              "http://" + NOWHERE,
+              () -> "http://" + NOWHERE,
               loops,
               1 << 20,
               _ -> {},

@@ -51,7 +51,8 @@ class InitialMembersTest {
             valid.version(),
             valid.dataDirectory(),
             List.of(self),
-            new AdvertisedAddresses("http://127.0.0.1:1", "http://" + self, ""),
+            new AdvertisedAddresses(
+                List.of("http://127.0.0.1:1"), List.of("http://" + self), false, ""),
             false,
             number == 0 ? List.of() : others,
             number == 0 ? others : List.of(),

@@ -84,7 +84,8 @@ public class StartRefusalTest {
         "1",
         dir,
         List.of(new PeerAddress("127.0.0.1", 1)),
-        new AdvertisedAddresses("http://127.0.0.1:2", "http://127.0.0.1:1", ""),
+        new AdvertisedAddresses(
+            List.of("http://127.0.0.1:2"), List.of("http://127.0.0.1:1"), false, ""),
         false,
         List.of(),
         List.of(),

@@ -84,7 +84,9 @@ class PortTlsTest {
       var fake = new FakeNode();
       var limits = new Limits(1 << 20, 128, 0);
       var requests = Handlers.of(fake, limits, pool);
-      var addresses = new ServerAddresses(List.of(), () -> new InetSocketAddress("127.0.0.1", 1));
+      var addresses =
+          new ServerAddresses(
+              List.of(), List.of(), false, () -> new InetSocketAddress("127.0.0.1", 1));
       clientPort = new ClientPort(fake, limits, requests, addresses, tls);
       number = clientPort.number();
     }

@@ -26,12 +26,15 @@ import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.local.LocalAddress;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
 /**
@@ -76,7 +79,9 @@ public final class EtcdServer implements AutoCloseable {
   private final PortTls tls;
   private final CallMeters calls = new CallMeters();
   private final ClientErrorLog mistakes = new ClientErrorLog(System::nanoTime, LOG::info);
-  private volatile Server server;
+
+  /** Quarkus starts the first. A second one has the Unix sockets of a node that has ports, too. */
+  private volatile List<Server> servers = List.of();
 
   public EtcdServer(
       ServiceContext context,
@@ -95,8 +100,8 @@ public final class EtcdServer implements AutoCloseable {
   }
 
   /** Sets the threads and limits of a server. */
-  private NettyServerBuilder limited(NettyServerBuilder builder) {
-    return builder
+  private void limited(NettyServerBuilder builder) {
+    builder
         .bossEventLoopGroup(context.acceptor)
         .workerEventLoopGroup(context.workers)
         .directExecutor()
@@ -112,14 +117,12 @@ public final class EtcdServer implements AutoCloseable {
    * @param beans the services that this class does not create
    */
   public Server build(NettyServerBuilder builder, List<ServerServiceDefinition> beans) {
-    limited(builder)
-        .channelFactory(() -> new BoundedServerChannel(MAX_CONNECTIONS, FileDescriptors::take))
-        // etcd's values: clients may ping every 5 s, and only during a call. The server pings
-        // after 2 h.
-        .permitKeepAliveTime(5, TimeUnit.SECONDS)
-        .permitKeepAliveWithoutCalls(false)
-        .keepAliveTime(2, TimeUnit.HOURS)
-        .keepAliveTimeout(20, TimeUnit.SECONDS);
+    builder.channelFactory(() -> new BoundedServerChannel(MAX_CONNECTIONS, FileDescriptors::take));
+    var outer = new ArrayList<NettyServerBuilder>();
+    if (!addresses.socketsOnly()) {
+      outer.add(builder);
+    }
+    UnixServer.builder(addresses.sockets(), MAX_CONNECTIONS).ifPresent(outer::add);
     addresses.further().forEach(builder::addListenAddress);
     var node = context.node;
     var requests = context.requests;
@@ -157,18 +160,40 @@ public final class EtcdServer implements AutoCloseable {
         .forEach((name, method) -> frequent.put(LeaseGrpc.SERVICE_NAME + "/" + name, method));
     frequent.put(AuthGrpc.SERVICE_NAME + "/Authenticate", auth.methods().get("Authenticate"));
     var uploads = new UploadMemory(requests.memory(), UPLOAD_PATIENCE, definitions);
-    for (var each : List.of(builder, limited(inner.builder()))) {
+    for (var each : Stream.concat(outer.stream(), Stream.of(inner.builder())).toList()) {
+      limited(each);
       definitions.forEach(each::addService);
       each.addStreamTracerFactory(calls);
       each.addStreamTracerFactory(uploads);
     }
     var direct = DirectCalls.negotiator(frequent, uploads, answers, calls, mistakes);
     direct.installIn(inner.builder());
-    tls.before(ProtocolDetector.negotiator(direct, new HttpRelay(addresses.http(), tls)))
-        .installIn(builder);
-    builder.addServices(Reflection.of(definitions));
-    server = builder.build();
-    return server;
+    var negotiator =
+        tls.before(ProtocolDetector.negotiator(direct, new HttpRelay(addresses.http(), tls)));
+    for (var each : outer) {
+      negotiator
+          .installIn(each)
+          // etcd's values: clients may ping every 5 s, and only during a call. The server pings
+          // after 2 h.
+          .permitKeepAliveTime(5, TimeUnit.SECONDS)
+          .permitKeepAliveWithoutCalls(false)
+          .keepAliveTime(2, TimeUnit.HOURS)
+          .keepAliveTimeout(20, TimeUnit.SECONDS)
+          .addServices(Reflection.of(definitions));
+    }
+    servers = outer.stream().map(NettyServerBuilder::build).toList();
+    return servers.getFirst();
+  }
+
+  /** Opens the Unix sockets, unless they belong to the server that {@link #build} has returned. */
+  public void openSockets() {
+    try {
+      if (servers.size() > 1) {
+        servers.getLast().start();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private int maxMessageBytes() {
@@ -190,9 +215,9 @@ public final class EtcdServer implements AutoCloseable {
 
   /** Whether clients can connect. */
   public boolean open() {
-    var current = server;
     try {
-      return current != null && !current.isShutdown() && current.getPort() > 0;
+      return !servers.isEmpty()
+          && servers.stream().noneMatch(s -> s.isShutdown() || s.getListenSockets().isEmpty());
     } catch (IllegalStateException notStarted) {
       return false;
     }
@@ -205,17 +230,19 @@ public final class EtcdServer implements AutoCloseable {
    * cancellation.
    */
   public void drain() {
-    var current = server;
-    if (current == null) {
+    if (servers.isEmpty()) {
       return;
     }
-    current.shutdown();
+    servers.forEach(Server::shutdown);
     inner.stop();
     context.lockWaiters.stop();
     context.openStreams.stop();
     health.stop();
     try {
-      current.awaitTermination(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
+      long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DRAIN_MILLIS);
+      for (var server : servers) {
+        server.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

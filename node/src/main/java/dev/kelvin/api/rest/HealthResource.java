@@ -32,9 +32,11 @@ public class HealthResource {
   private final Node node;
   private final RequestHandler requests;
   private final HealthMeter meter;
+  private final HealthSettings settings;
 
   @Inject
-  HealthResource(Node node, RequestHandler requests, HealthMeter meter) {
+  HealthResource(Node node, RequestHandler requests, HealthMeter meter, HealthSettings settings) {
+    this.settings = settings;
     this.node = node;
     this.requests = requests;
     this.meter = meter;
@@ -54,14 +56,34 @@ public class HealthResource {
 
   @GET
   @Path("readyz")
-  public Response ready(@QueryParam("exclude") List<String> excluded, @Context UriInfo uri) {
-    return all("readyz", Health.ready(node), excluded, uri);
+  public Uni<Response> ready(@QueryParam("exclude") List<String> excluded, @Context UriInfo uri) {
+    return readiness(!excluded.contains(Health.LINEARIZABLE_READ))
+        .map(checks -> all("readyz", checks, excluded, uri));
   }
 
   @GET
   @Path("readyz/{check}")
-  public Response ready(@PathParam("check") String check, @Context UriInfo uri) {
-    return one("readyz", Health.ready(node), check, uri);
+  public Uni<Response> ready(@PathParam("check") String check, @Context UriInfo uri) {
+    return readiness(check.equals(Health.LINEARIZABLE_READ))
+        .map(checks -> one("readyz", checks, check, uri));
+  }
+
+  /**
+   * @param withRead whether the client asks for the check of a linearizable read
+   */
+  private Uni<List<Health.Check>> readiness(boolean withRead) {
+    if (!withRead || !settings.strictReadiness()) {
+      return Uni.createFrom().item(Health.ready(node));
+    }
+    var error = requests.admit(true, true);
+    var trouble = error == null ? read() : Uni.createFrom().item(error.text());
+    return trouble
+        .map(why -> new Health.Check(Health.LINEARIZABLE_READ, why.isEmpty(), why))
+        .map(
+            read ->
+                Health.ready(node).stream()
+                    .map(c -> c.name().equals(read.name()) ? read : c)
+                    .toList());
   }
 
   /** Ignores excluded names that are not the name of a check, as etcd does. */
@@ -125,6 +147,11 @@ public class HealthResource {
       var read = Health.live(node).getFirst();
       return Uni.createFrom().item(read.holds() ? health(true, "") : unreadable(read.reason()));
     }
+    return read().map(trouble -> trouble.isEmpty() ? health(true, "") : unreadable(trouble));
+  }
+
+  /** Does a linearizable read. The result says why it has failed, or is empty. */
+  private Uni<String> read() {
     return Uni.createFrom()
         .emitter(
             emitter ->
@@ -134,8 +161,8 @@ public class HealthResource {
                         Caller.NOBODY,
                         RangeResponse.class,
                         _ -> {},
-                        refusal -> emitter.complete(unreadable(refusal.text()))),
-                    () -> emitter.complete(health(true, ""))));
+                        refusal -> emitter.complete(refusal.text())),
+                    () -> emitter.complete("")));
   }
 
   private Response unreadable(String reason) {

@@ -61,7 +61,7 @@ final class EtcdCommand {
     var sources = new EtcdSources(given, CONFIG_FILE.name(), console.environment());
     var flags = sources.values();
     var options = EtcdTranslation.options(flags);
-    var defaults = EtcdTranslation.defaults(options.get(ServerOption.NAME).text(), flags.keySet());
+    var defaults = EtcdTranslation.defaults(options.get(ServerOption.NAME).text(), flags);
     return ParsedCommandLine.run(
         OptionParser.parse(OptionSources.merge(options, defaults, console.environment(), null)),
         sources.warning());

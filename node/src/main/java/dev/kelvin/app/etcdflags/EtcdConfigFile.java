@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.snakeyaml.engine.v2.api.Load;
@@ -57,16 +58,28 @@ final class EtcdConfigFile {
     } else {
       // The flags are --client-cert-allowed-hostname and --peer-cert-allowed-hostname.
       var allowed = prefix.isEmpty() ? "client-cert-allowed-" : "cert-allowed-";
-      values.put(prefix + key.replaceFirst("^allowed-", allowed), text(value));
+      var name = prefix + key.replaceFirst("^allowed-", allowed);
+      boolean isBoolean = EtcdFlag.byKey(name).filter(EtcdFlag::isBoolean).isPresent();
+      values.put(name, isBoolean ? bool(text(value)) : text(value));
     }
   }
 
   private static String text(Object value) {
     return switch (value) {
       case null -> "";
+      case String word when word.matches("~|Null|NULL") -> "";
       case Collection<?> list ->
           list.stream().map(EtcdConfigFile::text).collect(Collectors.joining(","));
       default -> value.toString();
+    };
+  }
+
+  /** etcd reads YAML 1.1, which has more words for true and false. */
+  private static String bool(String word) {
+    return switch (word.toLowerCase(Locale.ROOT)) {
+      case "y", "yes", "on" -> "true";
+      case "n", "no", "off" -> "false";
+      default -> word;
     };
   }
 }

@@ -44,11 +44,11 @@ public enum EtcdFlag {
   FEATURE_GATES("NAME=BOOLEAN,..."),
 
   // Clustering
-  INITIAL_ADVERTISE_PEER_URLS("URL", ServerOption.ADVERTISE_PEER),
+  INITIAL_ADVERTISE_PEER_URLS("URL,...", ServerOption.ADVERTISE_PEER),
   INITIAL_CLUSTER("NAME=URL,...", ServerOption.INITIAL_CLUSTER),
   INITIAL_CLUSTER_STATE("new|existing", ServerOption.JOIN),
   INITIAL_CLUSTER_TOKEN("TOKEN"),
-  ADVERTISE_CLIENT_URLS("URL", ServerOption.ADVERTISE_CLIENT),
+  ADVERTISE_CLIENT_URLS("URL,...", ServerOption.ADVERTISE_CLIENT),
   DISCOVERY("URL", Refusal.DISCOVERY),
   DISCOVERY_TOKEN("TOKEN", Refusal.DISCOVERY),
   DISCOVERY_ENDPOINTS("URL,...", Refusal.DISCOVERY),
@@ -140,7 +140,7 @@ public enum EtcdFlag {
   SNAPSHOT_CATCHUP_ENTRIES("NUMBER"),
 
   // Unsafe features
-  FORCE_NEW_CLUSTER("", Refusal.RECOVERY),
+  FORCE_NEW_CLUSTER("", ServerOption.FORCE_NEW_CLUSTER),
   UNSAFE_NO_FSYNC(""),
 
   // Only in configuration files
@@ -160,7 +160,6 @@ public enum EtcdFlag {
   private enum Refusal {
     DISCOVERY("", "there is no discovery service here; name all members with --initial-cluster"),
     HOSTS("*", "requests for every host are answered; restrict the access to the port instead"),
-    RECOVERY("", "start without it, and tell the surviving member: kelvin admin recover"),
     PROXY("off", "there is no proxy here; every member forwards requests to the leader");
 
     /** A value with which the flag changes nothing in etcd either. */

@@ -5,7 +5,9 @@ import dev.kelvin.app.options.OptionSources;
 import dev.kelvin.app.options.OptionSources.Value;
 import dev.kelvin.commandline.Given;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -24,6 +26,9 @@ public final class EtcdSources {
 
   /** The names of all that has no effect, as the user wrote them. */
   private final Set<String> unused = new TreeSet<>();
+
+  /** A note for each value that was replaced. */
+  private final List<String> replaced = new ArrayList<>();
 
   /**
    * @param configFile the option that names the configuration file
@@ -55,6 +60,18 @@ public final class EtcdSources {
         unused.add(name);
       }
     }
+    values.replaceAll(this::nearest);
+  }
+
+  private Value nearest(EtcdFlag flag, Value value) {
+    var nearest = NearestValue.of(flag, value.text());
+    if (nearest.isEmpty()) {
+      return value;
+    }
+    var text = Long.toString(nearest.getAsLong());
+    replaced.add(
+        "%s: Kelvin cannot use %s, and uses %s".formatted(value.spelling(), value.text(), text));
+    return new Value(text, value.spelling());
   }
 
   /** The values of all flags with an effect, as etcd would read them. */
@@ -62,9 +79,16 @@ public final class EtcdSources {
     return values;
   }
 
-  /** Returns a line for the log about all that has no effect; empty if there is nothing. */
+  /**
+   * Returns a line for the log about all that has no effect, or another one; empty if there is
+   * nothing.
+   */
   public String warning() {
-    return unused.isEmpty() ? "" : "without effect on Kelvin: " + String.join(", ", unused);
+    var notes = new ArrayList<>(replaced);
+    if (!unused.isEmpty()) {
+      notes.add("without effect on Kelvin: " + String.join(", ", unused));
+    }
+    return String.join("; ", notes);
   }
 
   private void addVariable(String variable, String text) {

@@ -4,6 +4,7 @@ import dev.kelvin.app.options.Address;
 import dev.kelvin.app.options.InitialCluster;
 import dev.kelvin.app.options.OptionSources.Value;
 import dev.kelvin.app.options.ServerOption;
+import dev.kelvin.app.options.UnixSocket;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Translates the values of etcd's flags into values for options of {@code kelvin server}. */
 public final class EtcdTranslation {
@@ -27,6 +29,7 @@ public final class EtcdTranslation {
 
   private static final Pattern SCHEME = Pattern.compile("https?://");
 
+  private static final Pattern LOOPBACK = Pattern.compile("//(localhost|127[.0-9]+|\\[::1]):");
   private static final int CLIENT_PORT = 2379;
   private static final int PEER_PORT = 2380;
 
@@ -54,19 +57,31 @@ public final class EtcdTranslation {
    *
    * @param given the flags that have a value
    */
-  public static Map<ServerOption, Value> defaults(String name, Set<EtcdFlag> given) {
+  public static Map<ServerOption, Value> defaults(String name, Map<EtcdFlag, Value> given) {
+    // The permissions of a socket would protect nothing if a port offered the keys, too.
+    boolean socketsOnly = new EtcdTranslation(given).hasOnlySockets();
     // etcd offers no keys at these URLs, so they are often open to more people than its clients.
     boolean metricsOnly =
-        given.contains(EtcdFlag.LISTEN_METRICS_URLS)
-            && !given.contains(EtcdFlag.LISTEN_CLIENT_HTTP_URLS);
+        (socketsOnly || given.containsKey(EtcdFlag.LISTEN_METRICS_URLS))
+            && !given.containsKey(EtcdFlag.LISTEN_CLIENT_HTTP_URLS);
     // Clients find everything that the HTTP port has on the client port, too.
     return Map.of(
-        ServerOption.DATA_DIR, value(name + ".etcd"),
-        ServerOption.LISTEN_HTTP, value("127.0.0.1:0"),
-        ServerOption.HTTP_METRICS_ONLY, value(Boolean.toString(metricsOnly)),
-        ServerOption.EXIT_WHEN_REMOVED, value("true"),
-        ServerOption.LOG_FORMAT, value("etcd"),
-        ServerOption.LOG_OUTPUT, value("stderr"));
+        ServerOption.DATA_DIR,
+        value(name + ".etcd"),
+        ServerOption.LISTEN_HTTP,
+        value("127.0.0.1:0"),
+        ServerOption.HTTP_METRICS_ONLY,
+        value(Boolean.toString(metricsOnly)),
+        ServerOption.EXIT_WHEN_REMOVED,
+        value("true"),
+        ServerOption.EXIT_ZERO_WHEN_STOPPED,
+        value("true"),
+        ServerOption.STRICT_READINESS,
+        value("true"),
+        ServerOption.LOG_FORMAT,
+        value("etcd"),
+        ServerOption.LOG_OUTPUT,
+        value("stderr"));
   }
 
   /** Returns a value that the user did not write. */
@@ -109,13 +124,28 @@ public final class EtcdTranslation {
     };
   }
 
-  private static List<Address> addresses(String text) {
-    return Arrays.stream(text.split(",")).map(url -> Address.parseListening(url.strip())).toList();
+  private List<String> urls(EtcdFlag flag) {
+    var value = given.get(flag);
+    return value == null
+        ? List.of()
+        : Arrays.stream(value.text().split(",")).map(String::strip).toList();
+  }
+
+  private boolean hasOnlySockets() {
+    return given.containsKey(EtcdFlag.LISTEN_CLIENT_URLS)
+        && given(EtcdFlag.LISTEN_CLIENT_URLS).isEmpty();
   }
 
   private List<Address> given(EtcdFlag flag) {
     var value = given.get(flag);
-    return value == null ? List.of() : value.parse(EtcdTranslation::addresses);
+    return value == null
+        ? List.of()
+        : value.parse(
+            _ ->
+                urls(flag).stream()
+                    .filter(url -> !UnixSocket.isUrl(url))
+                    .map(Address::parseListening)
+                    .toList());
   }
 
   /**
@@ -128,15 +158,19 @@ public final class EtcdTranslation {
 
     var peers = new ArrayList<>(given(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS));
     cluster.map(InitialCluster::self).ifPresent(peers::add);
+    if (reachable(peers).isEmpty()) {
+      // etcd needs these flags only at the first start. A guess must not replace what they said.
+      options.put(ServerOption.KEEP_PEER_URL, value("true"));
+    }
     peers.addAll(given(EtcdFlag.LISTEN_PEER_URLS));
     var peer = reachable(peers).orElse(new Address("localhost", PEER_PORT));
-    options.put(ServerOption.ADVERTISE_PEER, url(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS, peer));
+    options.put(ServerOption.ADVERTISE_PEER, peerUrls(peer));
 
     var clients = new ArrayList<>(given(EtcdFlag.ADVERTISE_CLIENT_URLS));
     clients.addAll(given(EtcdFlag.LISTEN_CLIENT_URLS));
     int port = clients.isEmpty() ? CLIENT_PORT : clients.getFirst().port();
     var client = reachable(clients).orElse(new Address(peer.host(), port));
-    options.put(ServerOption.ADVERTISE_CLIENT, url(EtcdFlag.ADVERTISE_CLIENT_URLS, client));
+    options.put(ServerOption.ADVERTISE_CLIENT, clientUrls(client));
 
     var state = given.getOrDefault(EtcdFlag.INITIAL_CLUSTER_STATE, value("new"));
     if (state.parse(EtcdTranslation::isNew)) {
@@ -166,8 +200,35 @@ public final class EtcdTranslation {
     return new Value((scheme.find() ? scheme.group() : "") + address, urls.spelling());
   }
 
+  /** Leaves out further URLs on the loopback interface, because no two members may share a URL. */
+  private Value peerUrls(Address first) {
+    var main = url(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS, first);
+    boolean local = LOOPBACK.matcher(main.text()).find();
+    var further =
+        reachableUrls(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS)
+            .filter(url -> local || !LOOPBACK.matcher(url).find());
+    return new Value(
+        Stream.concat(Stream.of(main.text()), further).distinct().collect(Collectors.joining(",")),
+        main.spelling());
+  }
+
+  private Value clientUrls(Address fallback) {
+    var single = url(EtcdFlag.ADVERTISE_CLIENT_URLS, fallback);
+    var all = reachableUrls(EtcdFlag.ADVERTISE_CLIENT_URLS).collect(Collectors.joining(","));
+    return all.isEmpty() && !hasOnlySockets() ? single : new Value(all, single.spelling());
+  }
+
+  private Stream<String> reachableUrls(EtcdFlag flag) {
+    return urls(flag).stream()
+        .filter(url -> UnixSocket.isUrl(url) || isReachable(Address.parseListening(url)));
+  }
+
+  private static boolean isReachable(Address address) {
+    return !address.wildcard() && address.port() != 0;
+  }
+
   private static Optional<Address> reachable(List<Address> addresses) {
-    return addresses.stream().filter(at -> !at.wildcard() && at.port() != 0).findFirst();
+    return addresses.stream().filter(EtcdTranslation::isReachable).findFirst();
   }
 
   private static boolean isNew(String state) {

@@ -198,6 +198,9 @@ public class Metrics {
         "etcd_mvcc_db_total_size_in_use_in_bytes",
         "What live data take of it, as estimated.",
         reader.sizeInUse());
+    reader
+        .keyCount()
+        .ifPresent(keys -> page.gauge("etcd_debugging_mvcc_keys_total", "Keys that exist.", keys));
     page.gauge("etcd_debugging_mvcc_current_revision", "The store's revision.", reader.revision());
     page.gauge(
         "etcd_debugging_mvcc_compact_revision",

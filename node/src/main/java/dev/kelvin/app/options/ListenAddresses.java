@@ -2,11 +2,14 @@ package dev.kelvin.app.options;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The addresses on which a node listens.
  *
- * @param clients addresses for etcd's gRPC API, at least one
+ * @param clients addresses for etcd's gRPC API; at least one, unless there are sockets
+ * @param sockets Unix sockets that offer the same
  * @param peers addresses for other nodes and for {@code kelvin admin}, at least one
  * @param allHttp addresses for health, metrics and REST, at least one; with port 0, the system
  *     chooses a free port
@@ -16,6 +19,7 @@ import java.util.Optional;
  */
 public record ListenAddresses(
     List<Address> clients,
+    List<UnixSocket> sockets,
     List<Address> peers,
     List<Address> allHttp,
     List<Address> metrics,
@@ -36,5 +40,12 @@ public record ListenAddresses(
 
   public Address peer() {
     return peers.getFirst();
+  }
+
+  /** Lists all addresses and sockets for clients. */
+  public String describeClients() {
+    return Stream.concat(clients.stream(), sockets.stream())
+        .map(Object::toString)
+        .collect(Collectors.joining(","));
   }
 }

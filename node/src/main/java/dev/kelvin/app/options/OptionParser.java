@@ -2,16 +2,13 @@ package dev.kelvin.app.options;
 
 import dev.kelvin.api.check.Limits;
 import dev.kelvin.compaction.AutoCompaction;
-import dev.kelvin.config.AdvertisedAddresses;
 import dev.kelvin.config.DamageSettings;
 import dev.kelvin.config.ReplicationSettings;
 import dev.kelvin.config.StorageSettings;
 import dev.kelvin.memory.MemorySizes;
 import dev.kelvin.store.snapshot.Restoration;
 import dev.kelvin.store.snapshot.RevisionBump;
-import dev.kelvin.transport.TlsSettings;
 import java.math.BigInteger;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -31,7 +28,7 @@ public final class OptionParser {
    * A log entry must fit into a record of the log and into a message between members. Both have a
    * limit of 16 MiB.
    */
-  private static final long MAX_REQUEST = 15L << 20;
+  public static final long MAX_REQUEST = 15L << 20;
 
   private static final Pattern QUANTITY = Pattern.compile("(\\d+(?:\\.\\d+)?)\\s*([A-Za-z]*)");
 
@@ -97,12 +94,16 @@ public final class OptionParser {
         listenAddresses,
         get(ServerOption.HTTP_METRICS_ONLY, OptionParser::bool),
         get(ServerOption.ENABLE_GRPC_GATEWAY, OptionParser::bool),
-        advertisedAddresses(listenAddresses, initial, clientTls, peerTls),
+        new AdvertisedUrlParser(this, listenAddresses)
+            .parse(initial, clientTls, peerTls.isPresent()),
         bootstrap,
         !values.get(ServerOption.SINGLE_NODE).text().isEmpty() || alone && !bootstrap,
         initial.map(InitialCluster::toJoin).orElse(join),
         initial.map(InitialCluster::toFoundFor).orElse(List.of()),
         get(ServerOption.EXIT_WHEN_REMOVED, OptionParser::bool),
+        get(ServerOption.EXIT_ZERO_WHEN_STOPPED, OptionParser::bool),
+        get(ServerOption.STRICT_READINESS, OptionParser::bool),
+        get(ServerOption.FORCE_NEW_CLUSTER, OptionParser::bool),
         replication(),
         limits(),
         get(ServerOption.WATCH_PROGRESS_NOTIFY_INTERVAL, OptionParser::progressInterval),
@@ -124,7 +125,8 @@ public final class OptionParser {
   }
 
   private ListenAddresses listenAddresses() {
-    var clients = get(ServerOption.LISTEN_CLIENT, text -> list(text, Address::parse));
+    var clients = get(ServerOption.LISTEN_CLIENT, OptionParser::ports);
+    var sockets = get(ServerOption.LISTEN_CLIENT, OptionParser::sockets);
     // Other nodes could not be told a port that the system chooses.
     Function<String, Address> peer =
         values.get(ServerOption.ADVERTISE_PEER).text().isEmpty()
@@ -145,39 +147,7 @@ public final class OptionParser {
     metrics.forEach(address -> listen(taken, ServerOption.LISTEN_METRICS, address));
     cache.ifPresent(address -> listen(taken, ServerOption.LISTEN_CACHE, address));
     json.ifPresent(address -> listen(taken, ServerOption.LISTEN_JSON, address));
-    return new ListenAddresses(clients, peers, http, metrics, cache, json);
-  }
-
-  private AdvertisedAddresses advertisedAddresses(
-      ListenAddresses listen,
-      Optional<InitialCluster> initial,
-      Optional<TlsSettings> clientTls,
-      Optional<TlsSettings> peerTls) {
-    var client =
-        advertised(ServerOption.ADVERTISE_CLIENT, ServerOption.LISTEN_CLIENT, listen.client());
-    var peer =
-        advertised(
-            ServerOption.ADVERTISE_PEER,
-            ServerOption.LISTEN_PEER,
-            initial.map(InitialCluster::self).orElse(listen.peer()));
-    if (peerTls.isPresent() && URI.create(peer.url(true)).getHost() == null) {
-      throw new OptionException(
-          spelling(ServerOption.ADVERTISE_PEER)
-              + ": with TLS, a host name can have only letters, digits, hyphens and dots, and its"
-              + " last part begins with a letter, got "
-              + peer);
-    }
-    // Clients reach the JSON port on the host where they reach the client port.
-    var json = listen.json().map(address -> new Address(client.host(), address.port()).toString());
-    // While clients may do without TLS, they get an address that all of them can use. Other nodes
-    // understand both, so they use TLS as soon as they can.
-    boolean clientsNeedTls =
-        clientTls.isPresent()
-            && !clientTls.get().optional()
-            && !values.get(ServerOption.ADVERTISE_CLIENT).text().startsWith("http:");
-    boolean https = values.get(ServerOption.ADVERTISE_CLIENT).text().startsWith("https:");
-    return new AdvertisedAddresses(
-        client.url(clientsNeedTls || https), peer.url(peerTls.isPresent()), json.orElse(""));
+    return new ListenAddresses(clients, sockets, peers, http, metrics, cache, json);
   }
 
   private ReplicationSettings replication() {
@@ -287,21 +257,6 @@ public final class OptionParser {
       throw new OptionException(
           spelling(other) + ": port " + b.port() + " is already taken by " + spelling(one));
     }
-  }
-
-  private Address advertised(ServerOption setting, ServerOption listen, Address listening) {
-    if (values.get(setting).text().isEmpty()) {
-      if (listening.wildcard()) {
-        throw new OptionException(
-            spelling(setting)
-                + ": is needed, because nobody can connect to "
-                + listening
-                + " of "
-                + spelling(listen));
-      }
-      return listening;
-    }
-    return get(setting, OptionParser::addressOfUrl);
   }
 
   private Optional<MemorySizes> memory() {
@@ -515,15 +470,24 @@ public final class OptionParser {
     return list(text, Address::parse);
   }
 
-  private static List<Address> list(String text, Function<String, Address> parser) {
-    return Arrays.stream(text.split(",", -1)).map(String::strip).map(parser).distinct().toList();
+  /** Parses a list without its Unix sockets. */
+  static List<Address> ports(String text) {
+    return list(text, url -> url).stream()
+        .filter(url -> !UnixSocket.isUrl(url))
+        .map(Address::parse)
+        .distinct()
+        .toList();
   }
 
-  private static Address addressOfUrl(String text) {
-    var address = Address.parse(text);
-    if (address.wildcard()) {
-      throw new IllegalArgumentException("must be an address that others can connect to");
-    }
-    return address;
+  private static List<UnixSocket> sockets(String text) {
+    return list(text, url -> url).stream()
+        .filter(UnixSocket::isUrl)
+        .map(UnixSocket::parse)
+        .distinct()
+        .toList();
+  }
+
+  static <T> List<T> list(String text, Function<String, T> parser) {
+    return Arrays.stream(text.split(",", -1)).map(String::strip).map(parser).distinct().toList();
   }
 }

@@ -105,11 +105,20 @@ public final class OptionSources {
     }
     values.putAll(environment(environment));
     values.putAll(given);
+    values.replaceAll(OptionSources::normalized);
     SingleNode.complete(values);
     for (var setting : ServerOption.values()) {
       values.putIfAbsent(setting, new Value(setting.standard(), setting.option()));
     }
     return values;
+  }
+
+  /** Turns TRUE and False into true and false, for options that take nothing else. */
+  private static Value normalized(ServerOption option, Value value) {
+    boolean isBoolean = option.flag() || option.form().equals("true|false");
+    return isBoolean && value.text().matches("(?i)true|false")
+        ? new Value(value.text().toLowerCase(Locale.ROOT), value.spelling())
+        : value;
   }
 
   private static Map<ServerOption, Value> environment(Map<String, String> environment) {

@@ -49,6 +49,9 @@ public record Options(
     List<Address> join,
     List<Address> initialMembers,
     boolean exitWhenRemoved,
+    boolean exitZeroWhenStopped,
+    boolean strictReadiness,
+    boolean forceNewCluster,
     ReplicationSettings replication,
     Limits limits,
     Duration watchProgressInterval,
@@ -77,7 +80,7 @@ public record Options(
         + " data-dir="
         + dataDir
         + " listen-client="
-        + list(listenAddresses.clients())
+        + listenAddresses.describeClients()
         + " listen-peer="
         + list(listenAddresses.peers())
         + " listen-http="
@@ -90,9 +93,10 @@ public record Options(
         + listenAddresses.cache().map(address -> " listen-cache=" + address).orElse("")
         + listenAddresses.json().map(address -> " listen-json=" + address).orElse("")
         + " advertise-client="
-        + advertisedAddresses.clientUrl()
+        + String.join(",", advertisedAddresses.clientUrls())
         + " advertise-peer="
-        + advertisedAddresses.peerUrl()
+        + String.join(",", advertisedAddresses.peerUrls())
+        + (advertisedAddresses.keepPeerUrls() ? " keep-peer-url" : "")
         + (bootstrap ? " bootstrap" : "")
         + (singleNode ? " single-node" : "")
         + restoration
@@ -107,6 +111,9 @@ public record Options(
         + (join.isEmpty() ? "" : " join=" + join)
         + (initialMembers.isEmpty() ? "" : " initial-members=" + initialMembers)
         + (exitWhenRemoved ? " exit-when-removed" : "")
+        + (exitZeroWhenStopped ? " exit-zero-when-stopped" : "")
+        + (strictReadiness ? " strict-readiness" : "")
+        + (forceNewCluster ? " force-new-cluster" : "")
         + " heartbeat-interval="
         + replication.heartbeatInterval().toMillis()
         + "ms election-timeout="

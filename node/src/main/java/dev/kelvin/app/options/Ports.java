@@ -3,6 +3,7 @@ package dev.kelvin.app.options;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -18,6 +19,7 @@ public final class Ports {
    */
   public static Optional<String> problem(ListenAddresses addresses) {
     return problem(ServerOption.LISTEN_CLIENT, addresses.clients().stream())
+        .or(() -> socketProblem(addresses.sockets()))
         .or(() -> problem(ServerOption.LISTEN_PEER, addresses.peers().stream()))
         .or(() -> problem(ServerOption.LISTEN_HTTP, addresses.allHttp().stream()))
         .or(() -> problem(ServerOption.LISTEN_METRICS, addresses.metrics().stream()))
@@ -42,5 +44,18 @@ public final class Ports {
       return Optional.of(
           setting.option() + ": cannot listen on " + address + " (" + e.getMessage() + ")");
     }
+  }
+
+  private static Optional<String> socketProblem(List<UnixSocket> sockets) {
+    for (var socket : sockets) {
+      try {
+        socket.makeFree();
+      } catch (IOException e) {
+        return Optional.of(
+            "%s: cannot listen on %s (%s)"
+                .formatted(ServerOption.LISTEN_CLIENT.option(), socket, e.getMessage()));
+      }
+    }
+    return Optional.empty();
   }
 }

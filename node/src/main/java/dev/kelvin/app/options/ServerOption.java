@@ -16,7 +16,7 @@ public enum ServerOption {
       "listen-client",
       "HOST:PORT,...",
       "127.0.0.1:2379",
-      "Addresses for clients: etcd's gRPC API, and all that the HTTP port has."),
+      "Addresses for clients: etcd's gRPC API, and all that the HTTP port has. Also unix://PATH."),
   LISTEN_PEER(
       "listen-peer",
       "HOST:PORT,...",
@@ -47,15 +47,20 @@ public enum ServerOption {
   LISTEN_JSON("listen-json", "HOST:PORT", "", "Address for JSON lines over TCP. Default: none."),
   ADVERTISE_CLIENT(
       "advertise-client",
-      "URL",
+      "URL,...",
       "",
-      "Address at which clients reach this node. Default: --listen-client."),
+      "Addresses at which clients reach this node. Default: --listen-client."),
   ADVERTISE_PEER(
       "advertise-peer",
-      "URL",
+      "URL,...",
       "",
-      "Address at which other nodes reach this node. Default: as in --initial-cluster, or"
+      "Addresses at which other nodes reach this node. Default: as in --initial-cluster, or"
           + " --listen-peer."),
+  KEEP_PEER_URL(
+      "keep-peer-url",
+      "BOOLEAN",
+      "false",
+      "Use --advertise-peer only for a new member. Later, keep the address in the member list."),
   BOOTSTRAP(
       "bootstrap",
       "BOOLEAN",
@@ -84,6 +89,21 @@ public enum ServerOption {
       "BOOLEAN",
       "false",
       "End the process when the node is removed from its cluster, as etcd does."),
+  EXIT_ZERO_WHEN_STOPPED(
+      "exit-zero-when-stopped",
+      "BOOLEAN",
+      "false",
+      "End with exit code 0 after SIGTERM or SIGINT, instead of 143 or 130."),
+  STRICT_READINESS(
+      "strict-readiness",
+      "BOOLEAN",
+      "false",
+      "Do a linearizable read for each request of /readyz, as etcd does."),
+  FORCE_NEW_CLUSTER(
+      "force-new-cluster",
+      "BOOLEAN",
+      "false",
+      "After a lost quorum: remove all other members, and continue alone. For one start only."),
   CORRUPT_CHECK_TIME(
       "corrupt-check-time",
       "DURATION",

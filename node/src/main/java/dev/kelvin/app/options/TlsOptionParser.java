@@ -4,13 +4,14 @@ import dev.kelvin.transport.ClientRules;
 import dev.kelvin.transport.CredentialFiles;
 import dev.kelvin.transport.SelfSigned;
 import dev.kelvin.transport.TlsSettings;
-import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Parses the options for TLS. Refuses those that have no effect without another one, and addresses
@@ -129,12 +130,33 @@ final class TlsOptionParser {
    * Returns the addresses with {@code http://} in a list that has others, too. A certificate for
    * none of the addresses is a mistake.
    */
-  private List<InetSocketAddress> plain(ServerOption option) {
+  private List<SocketAddress> plain(ServerOption option) {
     var urls = names(option);
-    var plain = urls.stream().filter(url -> url.startsWith("http://")).toList();
+    var plain = urls.stream().filter(TlsOptionParser::isPlain).toList();
     return plain.equals(urls)
         ? List.of()
-        : plain.stream().map(url -> Address.parseListening(url).socketAddress()).toList();
+        : plain.stream().map(TlsOptionParser::socketAddress).toList();
+  }
+
+  private static boolean isPlain(String url) {
+    return url.startsWith("http://") || isSocket(url, "unix:");
+  }
+
+  private static boolean isSocket(String url, String scheme) {
+    return UnixSocket.isUrl(url) && url.startsWith(scheme);
+  }
+
+  private static SocketAddress socketAddress(String url) {
+    return UnixSocket.isUrl(url)
+        ? UnixSocket.parse(url).address()
+        : Address.parseListening(url).socketAddress();
+  }
+
+  /** Returns the URLs whose scheme must fit. Further advertised ones may be those of proxies. */
+  private Stream<String> checkedUrls(ServerOption option) {
+    boolean advertised =
+        option == ServerOption.ADVERTISE_CLIENT || option == ServerOption.ADVERTISE_PEER;
+    return advertised ? names(option).stream().limit(1) : names(option).stream();
   }
 
   /**
@@ -149,7 +171,11 @@ final class TlsOptionParser {
   private void refuseHttps(
       Optional<TlsSettings> tls, ServerOption certificate, ServerOption... addresses) {
     for (var option : addresses) {
-      if (tls.isEmpty() && options.get(option, text -> text.contains("https://"))) {
+      if (tls.isEmpty() && checkedUrls(option).anyMatch(url -> isSocket(url, "unixs:"))) {
+        throw new OptionException(
+            options.spelling(option) + ": unixs:// needs " + options.spelling(certificate));
+      }
+      if (tls.isEmpty() && checkedUrls(option).anyMatch(url -> url.contains("https://"))) {
         throw new OptionException(
             options.spelling(option) + ": https:// needs " + options.spelling(certificate));
       }
@@ -161,7 +187,12 @@ final class TlsOptionParser {
       Optional<TlsSettings> tls, ServerOption certificate, ServerOption... addresses) {
     boolean required = tls.isPresent() && !tls.get().optional();
     for (var option : addresses) {
-      if (required && options.get(option, text -> text.contains("http://"))) {
+      if (required && checkedUrls(option).anyMatch(url -> isSocket(url, "unix:"))) {
+        throw new OptionException(
+            "%s: must have unixs:// in place of unix://, because of %s"
+                .formatted(options.spelling(option), options.spelling(certificate)));
+      }
+      if (required && checkedUrls(option).anyMatch(url -> url.contains("http://"))) {
         throw new OptionException(
             "%s: must have https:// in place of http://, because of %s"
                 .formatted(options.spelling(option), options.spelling(certificate)));
@@ -179,7 +210,7 @@ final class TlsOptionParser {
       Optional<CredentialFiles> outgoing,
       Optional<SelfSigned> selfSigned,
       ClientRules clients,
-      List<InetSocketAddress> plain) {
+      List<SocketAddress> plain) {
     var protocols = protocols();
     var suites = names(ServerOption.CIPHER_SUITES);
     boolean optional = options.get(ServerOption.TLS_OPTIONAL, OptionParser::bool);
@@ -207,7 +238,7 @@ final class TlsOptionParser {
     var hosts = new LinkedHashSet<>(List.of("localhost", "127.0.0.1", "::1"));
     addresses.stream().filter(at -> !at.wildcard()).map(Address::host).forEach(hosts::add);
     if (given(advertise)) {
-      hosts.add(options.get(advertise, Address::parse).host());
+      options.get(advertise, OptionParser::ports).forEach(at -> hosts.add(at.host()));
     }
     var made =
         options.get(ServerOption.DATA_DIR, OptionParser::path).resolve(MADE).resolve(directory);

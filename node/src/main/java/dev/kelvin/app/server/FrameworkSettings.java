@@ -27,8 +27,10 @@ public final class FrameworkSettings {
   public static Map<String, String> of(Options options) {
     var settings = new LinkedHashMap<String, String>();
     var addresses = options.listenAddresses();
-    settings.put("quarkus.grpc.server.host", addresses.client().host());
-    settings.put("quarkus.grpc.server.port", Integer.toString(addresses.client().port()));
+    if (!addresses.clients().isEmpty()) {
+      settings.put("quarkus.grpc.server.host", addresses.client().host());
+      settings.put("quarkus.grpc.server.port", Integer.toString(addresses.client().port()));
+    }
     settings.put("quarkus.http.host", addresses.http().host());
     settings.put("quarkus.http.port", Integer.toString(addresses.http().port()));
     if (options.logFormat() != LogFormat.TEXT) {

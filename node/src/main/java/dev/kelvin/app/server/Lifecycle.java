@@ -24,8 +24,10 @@ public class Lifecycle {
    */
   void started(@Observes StartupEvent event, EtcdServer etcd, TcpServers tcp, Launch launch) {
     var addresses = launch.options().listenAddresses();
+    etcd.openSockets();
     if (!etcd.open()) {
-      throw new IllegalStateException("cannot listen on " + addresses.client() + " for clients");
+      throw new IllegalStateException(
+          "cannot listen on " + addresses.describeClients() + " for clients");
     }
     var cacheUser = Caller.named(launch.options().cacheUser());
     addresses.cache().ifPresent(at -> tcp.openCache(at.socketAddress(), cacheUser));
@@ -37,7 +39,7 @@ public class Lifecycle {
     var addresses = launch.options().listenAddresses();
     LOG.infof(
         "Serving: etcd API on %s, HTTP on %s%s%s",
-        addresses.client(),
+        addresses.describeClients(),
         FrameworkSettings.httpAddress(launch.options()),
         addresses.cache().map(at -> ", cache protocol on " + at).orElse(""),
         addresses.json().map(at -> ", JSON on " + at).orElse(""));

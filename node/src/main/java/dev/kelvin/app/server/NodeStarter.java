@@ -1,6 +1,7 @@
 package dev.kelvin.app.server;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.admin.ForcedRecovery;
 import dev.kelvin.app.logging.LogOutput;
 import dev.kelvin.app.options.Address;
 import dev.kelvin.app.options.Options;
@@ -33,6 +34,9 @@ public final class NodeStarter {
       var tls = TlsOfPorts.open(options);
       var started = new CompletableFuture<NodeRuntime>();
       var authenticator = authenticator(options, () -> started.join().tokenSecret());
+      if (options.forceNewCluster()) {
+        ForcedRecovery.prepare(config(options, tls));
+      }
       // A replica that cannot continue must end at once, because its state may be wrong from now
       // on.
       var node =

@@ -14,8 +14,10 @@ import dev.kelvin.api.etcd.service.HealthService;
 import dev.kelvin.api.etcd.service.ServiceContext;
 import dev.kelvin.api.etcd.stream.StreamSettings;
 import dev.kelvin.api.rest.GatewayRoutes;
+import dev.kelvin.api.rest.HealthSettings;
 import dev.kelvin.app.logging.LogOutput;
 import dev.kelvin.app.options.Address;
+import dev.kelvin.app.options.UnixSocket;
 import dev.kelvin.memory.MemoryPlan;
 import dev.kelvin.memory.ThreadCounts;
 import dev.kelvin.runtime.Node;
@@ -79,6 +81,12 @@ public class ServerBeans {
   @Singleton
   Limits limits(Launch launch) {
     return launch.options().limits();
+  }
+
+  @Produces
+  @Singleton
+  HealthSettings healthSettings(Launch launch) {
+    return new HealthSettings(launch.options().strictReadiness());
   }
 
   /**
@@ -156,6 +164,8 @@ public class ServerBeans {
                 .skip(1)
                 .map(Address::socketAddress)
                 .toList(),
+            options.listenAddresses().sockets().stream().map(UnixSocket::address).toList(),
+            options.listenAddresses().clients().isEmpty(),
             () -> new InetSocketAddress(http, FrameworkSettings.httpAddress(options).port()));
     return new EtcdServer(context, limits, health, auth, addresses, tls);
   }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.kelvin.store.model.Change;
 import dev.kelvin.store.model.Effort;
 import java.util.ArrayList;
+import java.util.OptionalLong;
 
 /**
  * Counts the keys of a range in one state. It uses the counts of a slightly older state, adds the
@@ -15,6 +16,9 @@ public final class RangeCount {
 
   /** A piece also ends when the first keys of its blocks are this long together. */
   private static final int PIECE_BYTES = 256 << 10;
+
+  /** Up to this number of keys, {@link #all} does not need the counts. */
+  private static final int FEW_KEYS = 50_000;
 
   private final DatabaseSource rows;
   private final KeyCounts.View counts;
@@ -108,5 +112,24 @@ public final class RangeCount {
       }
     }
     counts.counted(firsts, sizes, next);
+  }
+
+  /**
+   * Returns the number of all keys; empty if there are many, until the background has counted them.
+   */
+  public static OptionalLong all(CachedDatabase database) {
+    var counts = database.counts().view();
+    if (counts != null) {
+      return OptionalLong.of(counts.sum(0, counts.blocks()));
+    }
+    try (var rows = DatabaseSource.snapshot(database);
+        var keys = rows.onceFrom(new byte[0])) {
+      for (int count = 0; count <= FEW_KEYS; count++) {
+        if (!keys.next()) {
+          return OptionalLong.of(count);
+        }
+      }
+      return OptionalLong.empty();
+    }
   }
 }

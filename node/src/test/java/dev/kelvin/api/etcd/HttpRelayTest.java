@@ -57,7 +57,7 @@ class HttpRelayTest {
   private int port;
 
   private static ServerAddresses addresses(InetSocketAddress http) {
-    return new ServerAddresses(List.of(), () -> http);
+    return new ServerAddresses(List.of(), List.of(), false, () -> http);
   }
 
   @BeforeEach

@@ -109,8 +109,8 @@ class CommandLineTest {
   void optionsHaveDefaults() {
     var options = server();
     assertEquals(new Address("127.0.0.1", 2379), options.listenAddresses().client());
-    assertEquals("http://127.0.0.1:2379", options.advertisedAddresses().clientUrl());
-    assertEquals("http://127.0.0.1:2380", options.advertisedAddresses().peerUrl());
+    assertEquals("http://127.0.0.1:2379", options.advertisedAddresses().clientUrls().getFirst());
+    assertEquals("http://127.0.0.1:2380", options.advertisedAddresses().peerUrls().getFirst());
     assertEquals(100, options.replication().electionTicks());
     assertEquals(10, options.replication().heartbeatTicks());
     assertEquals(1_572_864, options.limits().maxRequestBytes());
@@ -255,7 +255,7 @@ class CommandLineTest {
     assertEquals(founded, text(options.initialMembers()));
     assertEquals(joined, text(options.join()));
     assertFalse(options.singleNode());
-    assertTrue(options.advertisedAddresses().peerUrl().matches("http://[abc]:[123]"));
+    assertTrue(options.advertisedAddresses().peerUrls().getFirst().matches("http://[abc]:[123]"));
   }
 
   private static String text(List<Address> addresses) {
@@ -564,27 +564,32 @@ class CommandLineTest {
   @Test
   void nodesWithTlsAnnounceHttps() {
     var addresses = server(with(TLS)).advertisedAddresses();
-    assertEquals("https://127.0.0.1:2379", addresses.clientUrl());
-    assertEquals("https://127.0.0.1:2380", addresses.peerUrl());
+    assertEquals("https://127.0.0.1:2379", addresses.clientUrls().getFirst());
+    assertEquals("https://127.0.0.1:2380", addresses.peerUrls().getFirst());
     // Clients without TLS can still use the client port. Other nodes understand both.
     addresses = server(with(TLS, "--tls-optional")).advertisedAddresses();
-    assertEquals("http://127.0.0.1:2379", addresses.clientUrl());
-    assertEquals("https://127.0.0.1:2380", addresses.peerUrl());
+    assertEquals("http://127.0.0.1:2379", addresses.clientUrls().getFirst());
+    assertEquals("https://127.0.0.1:2380", addresses.peerUrls().getFirst());
   }
 
-  /** Java finds no certificate for such a name. */
   @Test
-  void withTlsANodeNeedsANameThatIsValidInUrls() {
-    assertRefused(
-        "--advertise-peer: with TLS, a host name can have only letters, digits, hyphens and dots,"
-            + " and its last part begins with a letter, got node_1:2380",
-        with(List.of("server"), with(TLS, "--advertise-peer=node_1:2380")));
+  void trueAndFalseCanHaveCapitals() throws Exception {
+    var options =
+        server(
+            "--config",
+            file("kelvin.single-node=127.0.0.1\nkelvin.bootstrap=FALSE\nkelvin.log-json=TRUE"),
+            "--enable-grpc-gateway=False",
+            "--name=TRUE");
+    assertTrue(options.singleNode());
+    assertEquals(LogFormat.JSON, options.logFormat());
+    assertFalse(options.grpcGateway());
+    assertEquals("TRUE", options.name());
   }
 
   @Test
   void clientsMayReachANodeThroughAProxyWithTls() {
     var options = server("--advertise-client=https://kv.example:443");
-    assertEquals("https://kv.example:443", options.advertisedAddresses().clientUrl());
+    assertEquals("https://kv.example:443", options.advertisedAddresses().clientUrls().getFirst());
   }
 
   @Test
@@ -624,7 +629,7 @@ class CommandLineTest {
     assertEquals(Path.of("/data/fixtures/client/cert.pem"), made.files().certificate());
     assertEquals(List.of("localhost", "127.0.0.1", "::1", "10.0.0.1", "n1.example"), made.hosts());
     assertEquals(Duration.ofDays(730), made.validity());
-    assertEquals("https://127.0.0.1:2380", options.advertisedAddresses().peerUrl());
+    assertEquals("https://127.0.0.1:2380", options.advertisedAddresses().peerUrls().getFirst());
     options = server(with(TLS, "--auto-tls"));
     assertTrue(options.clientTls().orElseThrow().selfSigned().isEmpty(), "one is there already");
   }
@@ -656,7 +661,7 @@ class CommandLineTest {
   @Test
   void aWildcardListenerIsFineWithAnAddressToAdvertise() {
     var options = server("--listen-peer=0.0.0.0:2380", "--advertise-peer=http://n1.example:2380");
-    assertEquals("http://n1.example:2380", options.advertisedAddresses().peerUrl());
+    assertEquals("http://n1.example:2380", options.advertisedAddresses().peerUrls().getFirst());
   }
 
   @Test

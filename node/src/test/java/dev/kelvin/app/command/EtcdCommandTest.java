@@ -55,7 +55,7 @@ class EtcdCommandTest {
     assertEquals(new Address("127.0.0.1", 2379), options.listenAddresses().client());
     assertEquals(new Address("127.0.0.1", 2380), options.listenAddresses().peer());
     assertEquals(new Address("127.0.0.1", 0), options.listenAddresses().http());
-    assertEquals("http://localhost:2379", options.advertisedAddresses().clientUrl());
+    assertEquals("http://localhost:2379", options.advertisedAddresses().clientUrls().getFirst());
     assertEquals(LogFormat.ETCD, options.logFormat());
     assertTrue(options.logToStderr());
     assertEquals("", parse().warning());
@@ -80,8 +80,8 @@ class EtcdCommandTest {
     var options = options(flags.formatted(name));
     assertEquals(joined, String.join(",", texts(options.join())));
     assertEquals(name.equals("a") ? 2 : 0, options.initialMembers().size());
-    assertEquals("http://" + name + ":2380", options.advertisedAddresses().peerUrl());
-    assertEquals("http://" + name + ":2379", options.advertisedAddresses().clientUrl());
+    assertEquals("http://" + name + ":2380", options.advertisedAddresses().peerUrls().getFirst());
+    assertEquals("http://" + name + ":2379", options.advertisedAddresses().clientUrls().getFirst());
   }
 
   private static List<String> texts(List<Address> addresses) {
@@ -96,7 +96,7 @@ class EtcdCommandTest {
                 + " --initial-cluster-state=existing");
     assertEquals(List.of("a:1"), texts(options.join()));
     assertFalse(options.singleNode());
-    assertEquals("http://b:2", options.advertisedAddresses().peerUrl());
+    assertEquals("http://b:2", options.advertisedAddresses().peerUrls().getFirst());
   }
 
   /** Clients ask the members for their addresses, so 0.0.0.0 would lead them to themselves. */
@@ -110,7 +110,7 @@ class EtcdCommandTest {
     "--listen-client-urls=http://10.0.0.1:1, http://10.0.0.1:1"
   })
   void clientsAreToldAnAddressThatTheyCanReach(String flags, String url) {
-    assertEquals(url, options(flags).advertisedAddresses().clientUrl());
+    assertEquals(url, options(flags).advertisedAddresses().clientUrls().getFirst());
   }
 
   @Test
@@ -274,14 +274,16 @@ class EtcdCommandTest {
         "--listen-client-urls=a | --listen-client-urls: must be HOST:PORT",
         "--discovery-srv=x | --discovery-srv: there is no discovery service here",
         "--auth-token=jwt | --auth-token: sign-method must be one of",
-        "--force-new-cluster | --force-new-cluster: start without it",
+        "--listen-client-urls=unixs:///a | --listen-client-urls: unixs:// needs --cert-file",
+        "--listen-client-urls=unix:// | --listen-client-urls: must name a file",
+        "--listen-peer-urls=unix:///a | --listen-peer-urls: must be HOST:PORT",
         "--host-whitelist=a | --host-whitelist: requests for every host",
         "--initial-cluster=a=http://a:1 | --initial-cluster: must contain this node, as"
             + " default=URL",
         "--initial-cluster-state=old | --initial-cluster-state: must be new or existing",
         "--log-format=xml | --log-format: must be json or console",
         "--corrupt-check-time=5ms | --corrupt-check-time: must be 0, or at least 1s",
-        "--max-request-bytes=99999999 | --max-request-bytes: must be from 1KiB to 15MiB"
+        "--max-request-bytes=9 | --max-request-bytes: must be from 1KiB to 15MiB"
       })
   void whatCannotBeHadIsRefusedInOneLine(String flag, String message) {
     assertRefused(message, flag);
@@ -305,8 +307,8 @@ class EtcdCommandTest {
     assertEquals(Path.of("/pki/server.crt"), clients.own().certificate());
     assertEquals(Path.of("/pki/ca.crt"), clients.clients().trustedCa().orElseThrow());
     assertEquals(Path.of("/pki/peer.key"), options.peerTls().orElseThrow().own().key());
-    assertEquals("https://10.0.0.1:2379", options.advertisedAddresses().clientUrl());
-    assertEquals("https://10.0.0.1:2380", options.advertisedAddresses().peerUrl());
+    assertEquals("https://10.0.0.1:2379", options.advertisedAddresses().clientUrls().getFirst());
+    assertEquals("https://10.0.0.1:2380", options.advertisedAddresses().peerUrls().getFirst());
     assertEquals(
         List.of("127.0.0.1:2379", "10.0.0.1:2379"), texts(options.listenAddresses().clients()));
   }
@@ -314,8 +316,8 @@ class EtcdCommandTest {
   @Test
   void aNodeWithCertificatesAnnouncesHttpsWithoutAnyUrl() {
     var options = options("--cert-file=c --key-file=k --peer-cert-file=c --peer-key-file=k");
-    assertEquals("https://localhost:2379", options.advertisedAddresses().clientUrl());
-    assertEquals("https://localhost:2380", options.advertisedAddresses().peerUrl());
+    assertEquals("https://localhost:2379", options.advertisedAddresses().clientUrls().getFirst());
+    assertEquals("https://localhost:2380", options.advertisedAddresses().peerUrls().getFirst());
   }
 
   @ParameterizedTest
@@ -359,7 +361,7 @@ class EtcdCommandTest {
     environment.put("KELVIN_TLS_OPTIONAL", "true");
     var options =
         options("--cert-file=c --key-file=k --listen-client-urls=http://a:1,https://127.0.0.1:1");
-    assertEquals("http://a:1", options.advertisedAddresses().clientUrl());
+    assertEquals("http://a:1", options.advertisedAddresses().clientUrls().getFirst());
   }
 
   @Test
@@ -390,7 +392,7 @@ class EtcdCommandTest {
     assertTrue(options.peerTls().orElseThrow().selfSigned().isPresent());
     var made = options.clientTls().orElseThrow().own().certificate();
     assertTrue(made.endsWith("n1.etcd/fixtures/client/cert.pem"), made::toString);
-    assertEquals("https://127.0.0.1:1", options.advertisedAddresses().clientUrl());
+    assertEquals("https://127.0.0.1:1", options.advertisedAddresses().clientUrls().getFirst());
   }
 
   /** Of the peer port, people and operators are clients, too. */
@@ -430,5 +432,48 @@ class EtcdCommandTest {
     assertEquals(0, parse("--help").exitCode());
     assertTrue(out.toString().contains("--listen-client-urls URL,..."), out.toString());
     assertFalse(out.toString().contains("--snapshot-count"), out.toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"yes, true", "On, true", "Y, true", "NO, false", "off, false", "~, false"})
+  void aFileHasTheBooleansOfYaml11(String word, boolean expected) throws Exception {
+    var text = "name: 'no'\nforce-new-cluster: %1$s\npeer-transport-security:\n  auto-tls: %1$s";
+    var options = options("--config-file=" + file(text.formatted(word)));
+    assertEquals("no", options.name());
+    assertEquals(expected, options.forceNewCluster());
+    assertEquals(expected, options.peerTls().isPresent());
+  }
+
+  @Test
+  void aNumberThatOnlyEtcdTakesIsReplacedWithAWarning() {
+    var parsed =
+        parse("--max-request-bytes=33554432", "--heartbeat-interval=125", "--election-timeout=625");
+    var options = parsed.options().orElseThrow();
+    assertEquals(15 << 20, options.limits().maxRequestBytes());
+    assertEquals(120, options.replication().heartbeatInterval().toMillis());
+    assertEquals(630, options.replication().electionTimeout().toMillis());
+    assertTrue(
+        parsed
+            .warning()
+            .endsWith("--max-request-bytes: Kelvin cannot use 33554432, and uses 15728640"));
+  }
+
+  @Test
+  void allUrlsThatOthersCanUseAreAdvertised() {
+    var urls =
+        options(
+                "--advertise-client-urls=http://127.0.0.1:1,http://0.0.0.0:1,https://a:1"
+                    + " --initial-advertise-peer-urls=http://a:2,http://localhost:2,http://b:2")
+            .advertisedAddresses();
+    assertEquals(List.of("http://127.0.0.1:1", "https://a:1"), urls.clientUrls());
+    assertEquals(List.of("http://a:2", "http://b:2"), urls.peerUrls());
+  }
+
+  @Test
+  void aNodeWithOnlyASocketOffersNoKeysOnAPort() {
+    var options = options("--listen-client-urls=unix://localhost:1");
+    assertEquals(List.of(), options.listenAddresses().clients());
+    assertTrue(options.httpMetricsOnly());
+    assertEquals(List.of("unix://localhost:1"), options.advertisedAddresses().clientUrls());
   }
 }

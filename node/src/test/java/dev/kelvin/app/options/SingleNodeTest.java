@@ -24,7 +24,7 @@ class SingleNodeTest {
     assertEquals(new Address("0.0.0.0", 2379), options.listenAddresses().client());
     assertEquals(new Address("0.0.0.0", 2381), options.listenAddresses().http());
     assertEquals(new Address("127.0.0.1", 2380), options.listenAddresses().peer());
-    assertEquals("http://127.0.0.1:2379", options.advertisedAddresses().clientUrl());
+    assertEquals("http://127.0.0.1:2379", options.advertisedAddresses().clientUrls().getFirst());
   }
 
   @Test
@@ -35,7 +35,7 @@ class SingleNodeTest {
             Map.of("KELVIN_LISTEN_CLIENT", "0.0.0.0:1", "KELVIN_LISTEN_HTTP", "127.0.0.1:2381"));
     assertEquals(new Address("0.0.0.0", 1), options.listenAddresses().client());
     assertEquals(new Address("127.0.0.1", 2381), options.listenAddresses().http());
-    assertEquals("http://127.0.0.1:1", options.advertisedAddresses().clientUrl());
+    assertEquals("http://127.0.0.1:1", options.advertisedAddresses().clientUrls().getFirst());
   }
 
   /** These start as without the option: an empty disk founds nothing, or what they say. */
