@@ -204,9 +204,9 @@ class MigrationIT {
     for (var form : List.of("simple", "table", "json", "fields")) {
       var line = "etcdutl --write-out %s snapshot status snapshot.db".formatted(form);
       // Kelvin draws tables as etcd did before 3.7.
-var expected = shell(line).replace('─', '-').replace('│', '|').replaceAll("[┌-┼]", "+");
-assertEquals(expected, shell("kelvin " + line));
-assertEquals(expected, shell("kelvin etcdctl snapshot status snapshot.db -w " + form));
+      var expected = shell(line).replace('─', '-').replace('│', '|').replaceAll("[┌-┼]", "+");
+      assertEquals(expected, shell("kelvin " + line));
+      assertEquals(expected, shell("kelvin etcdctl snapshot status snapshot.db -w " + form));
     }
   }
 

@@ -35,7 +35,7 @@ public final class NodeStarter {
       var started = new CompletableFuture<NodeRuntime>();
       var authenticator = authenticator(options, () -> started.join().tokenSecret());
       if (options.forceNewCluster()) {
-        ForcedRecovery.prepare(config(options, tls));
+        ForcedRecovery.prepare(config(options, tls, restoration));
       }
       // A replica that cannot continue must end at once, because its state may be wrong from now
       // on.

@@ -31,9 +31,7 @@ final class BoltReader implements AutoCloseable {
   private static final int MAX_BUCKETS = 100;
 
   interface Visitor {
-    /**
-     * Throws an {@link InvalidProtocolBufferException} if the row makes no sense.
-     */
+    /** Throws an {@link InvalidProtocolBufferException} if the row makes no sense. */
     void row(byte[] key, byte[] value) throws IOException;
   }
 
