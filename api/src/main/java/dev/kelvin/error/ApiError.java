@@ -191,6 +191,26 @@ public record ApiError(int code, String text) {
           "kelvin: this cluster has users and roles, which the release of the node cannot read;"
               + " start a later one");
 
+  // The cluster format, the journal and migrations.
+
+  public static final ApiError OLD_FORMAT =
+      failedPrecondition("this needs cluster format 2; switch to it with: kelvin admin format 2");
+  public static final ApiError FORMAT_TOO_NEW =
+      failedPrecondition(
+          "this cluster has a format that the release of the node cannot read; start a later one");
+  public static final ApiError OTHER_CLUSTER =
+      failedPrecondition("the request is meant for another cluster");
+
+  /** Another member may still have them. */
+  public static final ApiError CHANGES_GONE =
+      new ApiError(OUT_OF_RANGE, "kelvin: the changes after this position are not kept");
+
+  public static final ApiError MIGRATING =
+      failedPrecondition(
+          "this cluster is a copy of an etcd, and takes no writes before kelvin migrate cutover");
+  public static final ApiError REPLAY_CONFLICT =
+      failedPrecondition("the records do not follow those that the cluster has");
+
   // Downgrades.
   public static final ApiError WRONG_DOWNGRADE_FORMAT =
       new ApiError(INVALID_ARGUMENT, "etcdserver: wrong downgrade target version format");
