@@ -11,7 +11,7 @@ public final class Bytes {
    * Formats bytes on one line. Readable text stays unchanged. All other bytes are shown with
    * escapes that {@code txn} can read.
    */
-  static String readable(ByteString bytes) {
+  public static String readable(ByteString bytes) {
     if (!bytes.isValidUtf8()) {
       return escaped(bytes);
     }
@@ -51,7 +51,7 @@ public final class Bytes {
   }
 
   /** Formats the ID of a member as etcdctl does, without leading zeros. */
-  static String id(long id) {
+  public static String id(long id) {
     return Long.toHexString(id);
   }
 
@@ -62,7 +62,7 @@ public final class Bytes {
   }
 
   /** Formats a size with its unit and one decimal. */
-  static String size(long bytes) {
+  public static String size(long bytes) {
     if (bytes < 1024) {
       return bytes + " B";
     }

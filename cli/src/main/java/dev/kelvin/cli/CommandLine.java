@@ -3,6 +3,7 @@ package dev.kelvin.cli;
 import dev.kelvin.client.NoEndpointException;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.client.UnknownOutcomeException;
+import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Invocation;
 import dev.kelvin.commandline.UsageException;
 import java.io.IOException;
@@ -17,10 +18,10 @@ final class CommandLine {
    * Runs a command and returns its exit code. Wrong arguments, an unreachable cluster and errors of
    * the machine lead to a message on standard error, not to an exception.
    */
-  static int execute(String[] args, Session session) {
+  static int execute(Command<Action> program, String[] args, Session session) {
     try {
       try {
-        return run(List.of(args), session);
+        return run(program, List.of(args), session);
       } finally {
         session.out().flush();
       }
@@ -50,11 +51,12 @@ final class CommandLine {
     }
   }
 
-  private static int run(List<String> words, Session session) throws IOException {
+  private static int run(Command<Action> program, List<String> words, Session session)
+      throws IOException {
     if (!words.isEmpty() && words.getFirst().equals(Etcdctl.NAME)) {
       return Etcdctl.run(words.subList(1, words.size()), session);
     }
-    var invocation = Invocation.parse(Commands.KELVIN, words);
+    var invocation = Invocation.parse(program, words);
     if (invocation.text() != null) {
       session.print(invocation.text());
       return words.isEmpty() ? Exit.USAGE : Exit.OK;

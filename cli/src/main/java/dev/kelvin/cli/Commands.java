@@ -24,6 +24,9 @@ public final class Commands {
           "l: linearizable, the default; s: serializable, the data of one node.");
   private static final Option PEER_URLS =
       Option.value("--peer-urls", "URL,...", "Addresses at which other members reach this one.");
+  private static final Option AT =
+      Option.value(
+          "--at", "TIME|REVISION", "The earlier state. A time needs a zone: 2027-01-02T14:02:00Z.");
 
   static final Command<Action> PUT =
       command(
@@ -116,6 +119,34 @@ public final class Commands {
                   "Comparisons: value, version, create, mod or lease, with =, !=, < or >.",
                   "Requests: put, get and del, with their options.",
                   "Exit code 4 if a comparison did not hold."),
+              command(
+                      "history",
+                      "KEY",
+                      History::versions,
+                      "Shows the versions of a key, the newest first.",
+                      "Exit code 3 if there are none.")
+                  .with(
+                      Option.value("--limit", "NUMBER", "The largest number of versions to show.")),
+              command(
+                      "diff",
+                      "",
+                      History::diff,
+                      "Shows how the keys with a prefix have changed.",
+                      "Needs --prefix and --at.")
+                  .with(
+                      AT,
+                      PrefixRestore.PREFIX,
+                      Option.value("--to", "TIME|REVISION", "The later state. Default: now."),
+                      Option.flag("--keys-only", "Shows no values.")),
+              command(
+                      "undo",
+                      "",
+                      History::undo,
+                      "Puts the keys with a prefix back as they were, after a preview.",
+                      "Needs --prefix and --at. Deletes the keys that were created later.",
+                      "Exit code 4 if a key has changed since the preview.")
+                  .with(AT)
+                  .with(PrefixRestore.OPTIONS.toArray(Option[]::new)),
               command(
                       "compact",
                       "REVISION",

@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Reads and writes durations in the notation of Go, such as {@code 1m30s} or {@code 1.5s}. */
 @NullMarked
-final class Durations {
+public final class Durations {
   private static final Pattern PART = Pattern.compile("(\\d+\\.?\\d*|\\.\\d+)(ns|us|µs|ms|s|m|h)");
 
   /** A deadline that is this far away still fits into a long. */
@@ -16,10 +16,12 @@ final class Durations {
   private Durations() {}
 
   /**
+   * Reads a duration.
+   *
    * @param what the option or variable that has the text
    * @throws UsageException if the text is no duration
    */
-  static Duration parse(String what, String text) {
+  public static Duration parse(String what, String text) {
     if (text.equals("0")) {
       return Duration.ZERO;
     }
@@ -40,7 +42,7 @@ final class Durations {
   }
 
   /** Like {@link #parse}, but refuses zero. */
-  static Duration positive(String what, String text) {
+  public static Duration positive(String what, String text) {
     var duration = parse(what, text);
     if (duration.isZero()) {
       throw invalid(what, text);

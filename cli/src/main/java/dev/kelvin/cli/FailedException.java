@@ -1,12 +1,12 @@
 package dev.kelvin.cli;
 
 /** Thrown when a command cannot be carried out. The message is one line for the user. */
-final class FailedException extends RuntimeException {
+public final class FailedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final int exit;
 
-  FailedException(int exit, String message) {
+  public FailedException(int exit, String message) {
     super(message);
     this.exit = exit;
   }

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * Builds a JSON object in etcdctl's format: without spaces, with bytes in base64, and without
  * fields that are 0 or empty.
  */
-final class Json {
+public final class Json {
   private final StringBuilder text = new StringBuilder("{");
 
   static Json withHeader(ResponseHeader header) {
@@ -54,7 +54,7 @@ final class Json {
   }
 
   /** Adds a number, even if it is 0. */
-  Json always(String name, long value) {
+  public Json always(String name, long value) {
     name(name).text.append(value);
     return this;
   }
@@ -83,7 +83,7 @@ final class Json {
     return this;
   }
 
-  Json string(String name, String value) {
+  public Json string(String name, String value) {
     if (!value.isEmpty()) {
       name(name).quote(value);
     }
@@ -91,18 +91,18 @@ final class Json {
   }
 
   /** Adds a string, even if it is empty. */
-  Json always(String name, String value) {
+  public Json always(String name, String value) {
     name(name).quote(value);
     return this;
   }
 
   /** Adds a flag, even if it is false. */
-  Json always(String name, boolean value) {
+  public Json always(String name, boolean value) {
     name(name).text.append(value);
     return this;
   }
 
-  Json strings(String name, List<String> values) {
+  public Json strings(String name, List<String> values) {
     if (!values.isEmpty()) {
       name(name).text.append('[');
       for (int i = 0; i < values.size(); i++) {
@@ -125,23 +125,23 @@ final class Json {
     return Base64.getEncoder().encodeToString(value.toByteArray());
   }
 
-  Json object(String name, Consumer<Json> content) {
+  public Json object(String name, Consumer<Json> content) {
     var json = new Json();
     content.accept(json);
     return object(name, json);
   }
 
-  Json object(String name, Json object) {
+  public Json object(String name, Json object) {
     name(name).text.append(object);
     return this;
   }
 
-  Json emptyList(String name) {
+  public Json emptyList(String name) {
     name(name).text.append("[]");
     return this;
   }
 
-  <T> Json objects(String name, List<T> values, BiConsumer<Json, T> content) {
+  public <T> Json objects(String name, List<T> values, BiConsumer<Json, T> content) {
     if (!values.isEmpty()) {
       name(name).text.append('[');
       for (int i = 0; i < values.size(); i++) {

@@ -23,7 +23,7 @@ final class Keys {
    * One zero byte. This is the smallest key. As the end of a range, it means that the range has no
    * end.
    */
-  private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+  static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   private Keys() {}
 
@@ -60,11 +60,14 @@ final class Keys {
       if (key.isEmpty() && !prefix && !from) {
         throw new UsageException("KEY must not be empty; for all keys there is --prefix");
       }
-      var begin = key.isEmpty() ? ZERO : key;
       if (prefix) {
-        return new Range(begin, key.isEmpty() ? ZERO : afterPrefix(key));
+        return ofPrefix(key);
       }
-      return new Range(begin, from ? ZERO : ByteString.EMPTY);
+      return new Range(key.isEmpty() ? ZERO : key, from ? ZERO : ByteString.EMPTY);
+    }
+
+    static Range ofPrefix(ByteString prefix) {
+      return new Range(prefix.isEmpty() ? ZERO : prefix, afterPrefix(prefix));
     }
 
     /** Whether these are all keys that begin with the first one. */

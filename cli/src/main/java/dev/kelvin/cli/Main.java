@@ -1,5 +1,6 @@
 package dev.kelvin.cli;
 
+import dev.kelvin.commandline.Command;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -31,7 +32,18 @@ public final class Main {
    * @return the exit code
    */
   public static int run(String[] args, Map<String, String> environment) {
+    return run(Commands.KELVIN, args, environment);
+  }
+
+  /**
+   * Runs a command of another program with the standard streams of this process.
+   *
+   * @param program the root of its commands, with {@link Session#OPTIONS}
+   * @return the exit code
+   */
+  public static int run(Command<Action> program, String[] args, Map<String, String> environment) {
     return run(
+        program,
         args,
         environment,
         new FileInputStream(FileDescriptor.in),
@@ -45,8 +57,19 @@ public final class Main {
       InputStream in,
       OutputStream out,
       PrintStream err) {
+    return run(Commands.KELVIN, args, environment, in, out, err);
+  }
+
+  /** Like {@link #run(Command, String[], Map)}, with other streams. */
+  public static int run(
+      Command<Action> program,
+      String[] args,
+      Map<String, String> environment,
+      InputStream in,
+      OutputStream out,
+      PrintStream err) {
     try (var session = new Session(environment, in, out, err)) {
-      return CommandLine.execute(args, session);
+      return CommandLine.execute(program, args, session);
     }
   }
 }

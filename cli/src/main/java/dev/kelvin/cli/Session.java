@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * The environment of a command: its streams, the shared options, and a client that is created when
  * the command first needs it.
  */
-final class Session implements AutoCloseable {
+public final class Session implements AutoCloseable {
   static final Option ENDPOINTS =
       Option.value(
           "--endpoints",
@@ -36,7 +36,7 @@ final class Session implements AutoCloseable {
               + " 127.0.0.1:2379.");
   static final Option TIMEOUT =
       Option.value("--timeout", "DURATION", "How long to try, for example 500ms. Default: 5s.");
-  static final Option OUTPUT =
+  public static final Option OUTPUT =
       Option.choice(
               "--output",
               List.of("plain", "table", "json"),
@@ -45,7 +45,7 @@ final class Session implements AutoCloseable {
   static final Option HEX = Option.flag("--hex", "Shows keys and values as \\x61\\x62.");
 
   /** The options of all commands that ask a cluster. */
-  static final List<Option> OPTIONS =
+  public static final List<Option> OPTIONS =
       Stream.of(List.of(ENDPOINTS, TIMEOUT, OUTPUT, HEX), TlsOptions.ALL, UserOptions.ALL)
           .flatMap(List::stream)
           .toList();
@@ -146,11 +146,11 @@ final class Session implements AutoCloseable {
     return etcdctl;
   }
 
-  Map<String, String> environment() {
+  public Map<String, String> environment() {
     return environment;
   }
 
-  Duration timeout() {
+  public Duration timeout() {
     return timeout;
   }
 
@@ -159,12 +159,12 @@ final class Session implements AutoCloseable {
     return nodes;
   }
 
-  List<Endpoint> endpoints() {
+  public List<Endpoint> endpoints() {
     return endpoints;
   }
 
   /** Makes a client for other endpoints, or with another time limit, than {@link #client}. */
-  Client client(List<Endpoint> others, Duration limit) {
+  public Client client(List<Endpoint> others, Duration limit) {
     return new Client(others, limit, tls, credentials);
   }
 
@@ -183,7 +183,7 @@ final class Session implements AutoCloseable {
   }
 
   /** Whether to print JSON, for a command whose other formats are all the same. */
-  boolean json() {
+  public boolean json() {
     return form == Form.JSON;
   }
 
@@ -205,7 +205,7 @@ final class Session implements AutoCloseable {
     return hex;
   }
 
-  Client client() {
+  public Client client() {
     if (client == null) {
       client = client(endpoints, timeout);
     }
@@ -216,15 +216,15 @@ final class Session implements AutoCloseable {
     return in;
   }
 
-  OutputStream out() {
+  public OutputStream out() {
     return out;
   }
 
-  void print(String text) throws IOException {
+  public void print(String text) throws IOException {
     out.write(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  void println(String text) throws IOException {
+  public void println(String text) throws IOException {
     print(text);
     out.write('\n');
   }
@@ -260,7 +260,7 @@ final class Session implements AutoCloseable {
   }
 
   /** Prints a message on standard error. */
-  void say(String text) {
+  public void say(String text) {
     err.println("kelvin: " + text);
   }
 
@@ -268,7 +268,7 @@ final class Session implements AutoCloseable {
    * Shows the progress of a long operation, if standard error is a terminal. Each call replaces the
    * text of the previous one.
    */
-  void progress(String text) {
+  public void progress(String text) {
     if (Terminal.isThere()) {
       err.print("\r\033[K" + text);
       err.flush();

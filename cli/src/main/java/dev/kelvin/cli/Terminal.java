@@ -53,6 +53,15 @@ final class Terminal {
     }
   }
 
+  /** Asks a question, and returns whether the answer is yes. */
+  static boolean confirms(String question) throws IOException {
+    try (var terminal = new RandomAccessFile(DEVICE, "rw")) {
+      terminal.write((question + " [y/N] ").getBytes(StandardCharsets.UTF_8));
+      var typed = terminal.readLine();
+      return typed != null && typed.strip().matches("(?i)y|yes");
+    }
+  }
+
   /** Makes the terminal show what is typed, or not. Returns whether that worked. */
   private static boolean echo(boolean on) {
     try {

@@ -266,7 +266,15 @@ public final class Given {
 
   /** The bytes of a parameter that is a key or a value, exactly as they were typed. */
   public byte[] bytes(int at) {
-    var text = parameters.get(at);
+    return encode(parameters.get(at));
+  }
+
+  /** Like {@link #bytes(int)}, for the value of an option. */
+  public byte[] bytes(String option) {
+    return encode(text(option));
+  }
+
+  private byte[] encode(String text) {
     if (text.indexOf('\ufffd') >= 0) {
       throw new UsageException(
           "an argument is not valid UTF-8; bytes of any kind can be given to put on standard input,"

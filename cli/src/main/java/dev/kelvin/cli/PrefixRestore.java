@@ -1,0 +1,171 @@
+package dev.kelvin.cli;
+
+import com.google.protobuf.ByteString;
+import dev.kelvin.client.Method;
+import dev.kelvin.client.NoEndpointException;
+import dev.kelvin.client.ServerException;
+import dev.kelvin.client.UnknownOutcomeException;
+import dev.kelvin.commandline.Given;
+import dev.kelvin.commandline.Option;
+import dev.kelvin.commandline.UsageException;
+import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kelvin.proto.etcdserverpb.RequestOp;
+import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Makes the keys with a prefix equal to those of a source, by new writes. It compares the source
+ * with one revision of the cluster twice: for the preview, and to write. So it keeps no list of
+ * keys.
+ */
+@NullMarked
+public final class PrefixRestore {
+  static final Option PREFIX =
+      Option.value(
+          "--prefix", "PREFIX", "The keys that begin with PREFIX. All keys if it is empty.");
+  private static final Option YES = Option.flag("--yes", "Writes without asking.").or("-y");
+  private static final Option DRY_RUN =
+      Option.flag("--dry-run", "Lists all changes, and writes nothing.");
+  private static final Option PREVIEW_REVISION =
+      Option.value(
+          "--preview-revision",
+          "REVISION",
+          "That of an earlier preview. Keys that changed after it stay as they are.");
+  private static final Option DETACH =
+      Option.flag(
+          "--detach-ended-leases",
+          "Writes keys whose lease has ended without a lease. Default: skips them.");
+  private static final Option MAX_TXN_OPS =
+      Option.value("--max-txn-ops", "NUMBER", "128", "The most keys in one transaction.");
+
+  /** The options that a command has to declare. */
+  public static final List<Option> OPTIONS =
+      List.of(PREFIX, YES, DRY_RUN, PREVIEW_REVISION, DETACH, MAX_TXN_OPS);
+
+  private static final int LISTED_KEYS = 20;
+
+  private final Session session;
+  private final Keys.Range range;
+  private final boolean confirmed;
+  private final boolean dryRun;
+  private final int maxOperations;
+  private final EndedLeases leases;
+
+  /** The revision of an earlier preview; 0 if there was none. */
+  private final long earlierRevision;
+
+  /**
+   * Reads the options. It does not ask the cluster yet.
+   *
+   * @throws UsageException if they are wrong
+   */
+  public PrefixRestore(Given given, Session session) {
+    this.session = session;
+    range = range(given);
+    confirmed = given.flag(YES.name());
+    dryRun = given.flag(DRY_RUN.name());
+    for (var option : List.of(PREVIEW_REVISION.name(), MAX_TXN_OPS.name())) {
+      if (given.has(option) && given.number(option) == 0) {
+        throw new UsageException(option + ": must be at least 1");
+      }
+    }
+    maxOperations = given.integer(MAX_TXN_OPS.name());
+    earlierRevision = given.number(PREVIEW_REVISION.name());
+    leases = new EndedLeases(session.client(), given.flag(DETACH.name()));
+  }
+
+  static Keys.Range range(Given given) {
+    if (given.values(PREFIX.name()).size() != 1) {
+      throw new UsageException("give one --prefix PREFIX; for all keys: --prefix ''");
+    }
+    return Keys.Range.ofPrefix(ByteString.copyFrom(given.bytes(PREFIX.name())));
+  }
+
+  /**
+   * Shows the preview, asks, and writes.
+   *
+   * @param sourceRevision the revision of the source, for the output
+   * @return the exit code
+   */
+  public int run(KeySource source, long sourceRevision) throws IOException {
+    long revision =
+        earlierRevision == 0
+            ? Revisions.current(session, range)
+            : Revisions.at(new Moment.Revision(earlierRevision), session, range);
+    var previewed = RevisionCursor.source(session, revision);
+    var preview =
+        new RestorePreview(
+            session,
+            leases,
+            maxOperations,
+            dryRun || session.json() ? Long.MAX_VALUE : LISTED_KEYS);
+    Change.between(previewed, source, range, preview);
+    preview.printSummary(revision, sourceRevision);
+    session.out().flush();
+    var howToWrite = "--yes --preview-revision " + revision;
+    if (dryRun) {
+      if (!session.json() && preview.writes() > 0) {
+        session.println("To write this, replace --dry-run with " + howToWrite);
+      }
+      return Exit.OK;
+    }
+    var writer = new RestoreWriter(session, leases, maxOperations, preview, revision);
+    if (preview.writes() > 0) {
+      checkPermission();
+      confirm(preview, howToWrite);
+    }
+    write(previewed, source, writer);
+    writer.report();
+    return Exit.OK;
+  }
+
+  private void confirm(RestorePreview preview, String howToWrite) throws IOException {
+    if (confirmed) {
+      return;
+    }
+    if (!Terminal.isThere()) {
+      throw new UsageException(
+          "nothing was written, because there is no terminal to ask; add " + howToWrite);
+    }
+    if (!Terminal.confirms("Change " + RestorePreview.keys(preview.writes()) + "?")) {
+      throw new FailedException(Exit.FAILURE, "not confirmed; nothing was written");
+    }
+  }
+
+  /** Refuses a user who would get only part of the way. */
+  private void checkPermission() {
+    // A node checks the rights for both branches. Without comparisons, this one never runs.
+    var all = DeleteRangeRequest.newBuilder().setKey(range.key()).setRangeEnd(range.end());
+    var probe =
+        TxnRequest.newBuilder().addFailure(RequestOp.newBuilder().setRequestDeleteRange(all));
+    try {
+      session
+          .client()
+          .call(new Method<>(Method.TXN.path(), Method.TXN.answer(), true, true), probe.build());
+    } catch (ServerException e) {
+      if (e.code() == ServerException.PERMISSION_DENIED) {
+        throw new FailedException(
+            Exit.FAILURE,
+            "permission denied: the user needs readwrite for the whole prefix; nothing was written");
+      }
+      throw e;
+    }
+  }
+
+  private void write(KeySource previewed, KeySource source, RestoreWriter writer) {
+    try {
+      Change.between(previewed, source, range, writer);
+      writer.flush();
+    } catch (FailedException e) {
+      throw writer.stopped(e.exit(), String.valueOf(e.getMessage()));
+    } catch (NoEndpointException e) {
+      throw writer.stopped(Exit.NO_ENDPOINT, String.valueOf(e.getMessage()));
+    } catch (ServerException | UnknownOutcomeException | IOException e) {
+      throw writer.stopped(Exit.FAILURE, String.valueOf(e.getMessage()));
+    } finally {
+      session.progress("");
+    }
+  }
+}

@@ -1,0 +1,228 @@
+package dev.kelvin.cli;
+
+import dev.kelvin.client.HistoryMethods;
+import dev.kelvin.client.Method;
+import dev.kelvin.client.ServerException;
+import dev.kelvin.client.UnknownOutcomeException;
+import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.etcdserverpb.Compare;
+import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kelvin.proto.etcdserverpb.PutRequest;
+import dev.kelvin.proto.etcdserverpb.RangeRequest;
+import dev.kelvin.proto.etcdserverpb.RequestOp;
+import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import dev.kelvin.proto.history.TimedVersion;
+import dev.kelvin.proto.history.VersionsRequest;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Writes changes in transactions that succeed only if their keys are as they were in the preview.
+ */
+@NullMarked
+final class RestoreWriter implements Change.Sink {
+  private static final int MAX_UNANSWERED = 3;
+
+  private final Session session;
+  private final EndedLeases leases;
+  private final TransactionSizes sizes;
+  private final RestorePreview preview;
+  private final long previewRevision;
+  private final List<Change> batch = new ArrayList<>();
+
+  /** The transactions with keys of this batch that got no answer. */
+  private int unanswered;
+
+  private long restored;
+  private long conflicts;
+  private long tooLarge;
+  private long endedLeases;
+
+  RestoreWriter(
+      Session session,
+      EndedLeases leases,
+      int maxOperations,
+      RestorePreview preview,
+      long previewRevision) {
+    this.session = session;
+    this.leases = leases;
+    this.preview = preview;
+    this.previewRevision = previewRevision;
+    sizes = new TransactionSizes(maxOperations);
+  }
+
+  @Override
+  public void accept(Change change) throws IOException {
+    var writable = leases.writable(change).orElse(null);
+    if (writable == null) {
+      endedLeases++;
+    } else if (!writable.isEmpty()) {
+      if (sizes.add(writable)) {
+        flush();
+      }
+      // The values that are replaced do not count for the size of a batch, so it must not hold
+      // them.
+      batch.add(new Change(change.before().toBuilder().clearValue().build(), writable.after()));
+    }
+  }
+
+  /** Writes the changes that are waiting. */
+  void flush() throws IOException {
+    while (!batch.isEmpty()) {
+      if (send()) {
+        restored += batch.size();
+        batch.clear();
+      } else {
+        reconcile();
+      }
+    }
+    unanswered = 0;
+    session.progress(restored + " of " + RestorePreview.keys(preview.writes()));
+  }
+
+  /** Returns whether the batch is known to be written. */
+  private boolean send() throws IOException {
+    try {
+      return session.client().call(Method.TXN, transaction()).getSucceeded();
+    } catch (UnknownOutcomeException e) {
+      if (++unanswered == MAX_UNANSWERED) {
+        throw e;
+      }
+      session.client().moveOn();
+    } catch (ServerException e) {
+      boolean large = ApiError.TOO_LARGE.text().equals(e.getMessage());
+      if (ApiError.LEASE_NOT_FOUND.text().equals(e.getMessage())) {
+        leases.clearCache();
+      } else if (large && batch.size() == 1) {
+        tooLarge++;
+        skip(batch.removeFirst(), "too large for the node's --max-request-bytes");
+      } else if (large || ApiError.TOO_MANY_OPS.text().equals(e.getMessage())) {
+        throw new FailedException(
+            Exit.FAILURE, e.getMessage() + "; give a --max-txn-ops below " + batch.size());
+      } else {
+        throw e;
+      }
+    }
+    return false;
+  }
+
+  private TxnRequest transaction() {
+    var txn = TxnRequest.newBuilder();
+    for (var change : batch) {
+      txn.addCompare(
+          Compare.newBuilder()
+              .setKey(change.key())
+              .setTarget(Compare.CompareTarget.MOD)
+              .setResult(Compare.CompareResult.EQUAL)
+              .setModRevision(change.before().getModRevision()));
+      var operation = RequestOp.newBuilder();
+      if (change.deletes()) {
+        operation.setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(change.key()));
+      } else {
+        operation.setRequestPut(
+            PutRequest.newBuilder()
+                .setKey(change.key())
+                .setValue(change.after().getValue())
+                .setLease(change.after().getLease()));
+      }
+      txn.addSuccess(operation);
+    }
+    return txn.build();
+  }
+
+  /** Reads the keys of the batch, and keeps only those that still have to be written and may be. */
+  private void reconcile() throws IOException {
+    var changes = List.copyOf(batch);
+    batch.clear();
+    for (var change : changes) {
+      var found =
+          session
+              .client()
+              .call(Method.RANGE, RangeRequest.newBuilder().setKey(change.key()).build());
+      var current = found.getKvsCount() == 0 ? Change.ABSENT : found.getKvs(0);
+      if (new Change(current, change.after()).isEmpty()) {
+        restored++;
+      } else if (current.getModRevision() != change.before().getModRevision()
+          || isDeletedAgain(change)) {
+        conflicts++;
+        skip(change, "changed since the preview");
+      } else {
+        leases.writable(change).ifPresentOrElse(batch::add, () -> endedLeases++);
+      }
+    }
+    if (conflicts > 0 && preview.isAtomic()) {
+      batch.clear();
+    }
+  }
+
+  /** A transaction without an answer may have created a key that a client has deleted by now. */
+  private boolean isDeletedAgain(Change change) {
+    if (unanswered == 0 || !change.creates()) {
+      return false;
+    }
+    var request = VersionsRequest.newBuilder().setKey(change.key()).build();
+    return session.client().call(HistoryMethods.VERSIONS, request).getVersionsList().stream()
+        .map(TimedVersion::getKv)
+        .anyMatch(kv -> kv.getVersion() == 0 && kv.getModRevision() > previewRevision);
+  }
+
+  private void skip(Change change, String reason) throws IOException {
+    session.progress("");
+    RestorePreview.printKey(session, "skip", change.key(), reason);
+    session.out().flush();
+  }
+
+  /** Adds to a failure how far the writes got. */
+  FailedException stopped(int exit, String reason) {
+    if (restored == 0 && unanswered == 0) {
+      return new FailedException(exit, reason + "; nothing was written");
+    }
+    return new FailedException(
+        unanswered > 0 ? Exit.UNKNOWN_OUTCOME : Exit.FAILURE,
+        "%s; stopped after %s%d of %s; to go on, repeat the command with --preview-revision %d"
+            .formatted(
+                reason,
+                unanswered > 0 ? "at least " : "",
+                restored,
+                RestorePreview.keys(preview.writes()),
+                previewRevision));
+  }
+
+  /**
+   * Prints the result.
+   *
+   * @throws FailedException if keys were changed since the preview, or are too large
+   */
+  void report() throws IOException {
+    if (session.json()) {
+      var result =
+          new Json()
+              .always("restored", restored)
+              .always("conflicts", conflicts)
+              .always("too_large", tooLarge)
+              .always("ended_leases", endedLeases);
+      session.println(new Json().object("result", result).toString());
+    } else {
+      session.println("Restored " + RestorePreview.keys(restored) + ".");
+      if (endedLeases > 0) {
+        session.println("Skipped " + RestorePreview.keys(endedLeases) + " whose lease has ended.");
+      }
+    }
+    if (tooLarge > 0) {
+      throw new FailedException(
+          Exit.FAILURE,
+          "the nodes need a higher --max-request-bytes for " + RestorePreview.keys(tooLarge));
+    }
+    if (conflicts > 0) {
+      throw new FailedException(
+          Exit.COMPARE_FAILED,
+          "%s changed since the preview, so %s not restored; a new preview shows what differs now"
+              .formatted(
+                  RestorePreview.keys(conflicts),
+                  RestorePreview.keys(preview.writes() - restored)
+                      + (preview.writes() - restored == 1 ? " is" : " are")));
+    }
+  }
+}
