@@ -37,6 +37,7 @@ class ArchitectureTest {
   private static final List<String> ROOMS =
       List.of(
           "app",
+          "migration",
           "api",
           "login",
           "runtime",

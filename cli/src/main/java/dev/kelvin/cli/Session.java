@@ -127,6 +127,11 @@ public final class Session implements AutoCloseable {
     configureOutput(given);
   }
 
+  /** Returns a session with the same streams, which is not configured yet. */
+  Session withoutVariables() {
+    return new Session(Map.of(), in, out, err);
+  }
+
   /** Reads only the options for the output. */
   void configureOutput(Given given) {
     form =

@@ -1,6 +1,7 @@
 package dev.kelvin.cli;
 
 import dev.kelvin.client.Exchange;
+import dev.kelvin.client.HistoryMethods;
 import dev.kelvin.client.Method;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.commandline.Given;
@@ -21,8 +22,12 @@ import java.util.concurrent.TimeUnit;
  * The command {@code snapshot save}. It writes to a temporary file, and renames that file when all
  * data are on disk. So the file that the user names is never incomplete.
  */
-final class Snapshots {
+public final class Snapshots {
   private static final long SAY_EVERY = TimeUnit.MILLISECONDS.toNanos(200);
+
+  /** Its messages can be read as those of etcd's method. */
+  private static final Method<SnapshotRequest, SnapshotResponse> NATIVE =
+      new Method<>(HistoryMethods.SNAPSHOT.path(), SnapshotResponse.parser(), true, false);
 
   private Snapshots() {}
 
@@ -38,7 +43,7 @@ final class Snapshots {
     part.toFile().deleteOnExit();
     long size;
     try {
-      size = download(part, session);
+      size = download(session.etcdctl() ? Method.SNAPSHOT : NATIVE, part, session);
       move(part, file);
     } catch (IOException e) {
       throw new FailedException(
@@ -55,11 +60,21 @@ final class Snapshots {
   }
 
   /** Asks one endpoint after the other until one has sent the whole snapshot. Returns its size. */
-  private static long download(Path part, Session session) throws IOException {
+  public static long download(
+      Method<SnapshotRequest, SnapshotResponse> preferred, Path part, Session session)
+      throws IOException {
+    var method = preferred;
     for (int failed = 1; ; failed++) {
       try (var exchange =
-          session.client().open(Method.SNAPSHOT, SnapshotRequest.getDefaultInstance(), true)) {
+          session.client().open(method, SnapshotRequest.getDefaultInstance(), true)) {
         return receive(exchange, part, session);
+      } catch (ServerException e) {
+        if (e.code() != ServerException.UNIMPLEMENTED || !method.equals(NATIVE)) {
+          throw e;
+        }
+        // This is etcd, or an earlier release.
+        method = Method.SNAPSHOT;
+        failed--;
       } catch (Lost e) {
         session.progress("");
         // A transfer can take longer than the timeout, so each endpoint gets its turn anyway.

@@ -41,7 +41,7 @@ public final class Variables {
 
   /** Whether a variable is meant for clients, and not for a node. */
   public static boolean isForClients(String variable) {
-    return Stream.of(List.of(Session.ENDPOINTS), TlsOptions.ALL, UserOptions.ALL)
+    return Stream.of(List.of(Session.ENDPOINTS), TlsOptions.ALL, UserOptions.ALL, SourceOptions.ALL)
         .flatMap(List::stream)
         .anyMatch(option -> variable.equals(of(option)));
   }

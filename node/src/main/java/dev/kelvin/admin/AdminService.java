@@ -25,6 +25,7 @@ import dev.kelvin.proto.care.SetAsideRequest;
 import dev.kelvin.proto.care.Snapshot;
 import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.care.StatusResponse;
+import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.proto.care.TransferRequest;
 import dev.kelvin.proto.care.TransferResponse;
 import dev.kelvin.proto.care.UpdateRequest;
@@ -67,6 +68,8 @@ public final class AdminService extends CareGrpc.CareImplBase {
     void join(List<PeerAddress> members, long incarnation, PeerCredentials credentials);
 
     void resetRoot(String password);
+
+    void switchFormat(SwitchFormatRequest request);
 
     void leave();
 
@@ -166,6 +169,11 @@ public final class AdminService extends CareGrpc.CareImplBase {
   @Override
   public void resetRoot(ResetRootRequest request, StreamObserver<StatusResponse> answer) {
     live(answer, () -> life.resetRoot(request.getPassword()));
+  }
+
+  @Override
+  public void switchFormat(SwitchFormatRequest request, StreamObserver<StatusResponse> answer) {
+    live(answer, () -> life.switchFormat(request));
   }
 
   private static PeerAddress address(String said) {

@@ -4,10 +4,10 @@ import com.google.protobuf.ByteString;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.datadir.Ids;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.group.OwnProposals;
 import dev.kelvin.proto.users.AuthCommand;
 import dev.kelvin.replica.Replica;
 import dev.kelvin.store.command.CommandKind;
-import dev.kelvin.store.model.Outcome;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
@@ -20,27 +20,7 @@ public final class AuthProposals {
   /** Completes with the refusal or failure; empty if the change was made. */
   public static CompletableFuture<Optional<ApiError>> propose(
       Replica replica, Principal client, AuthCommand command) {
-    var refusal = new CompletableFuture<Optional<ApiError>>();
-    replica.propose(
-        CommandKind.AUTH,
-        client,
-        command.toByteArray(),
-        Runnable::run,
-        new Replica.Completion() {
-          @Override
-          public void done(Outcome outcome) {
-            refusal.complete(
-                outcome instanceof Outcome.Failed(var error)
-                    ? Optional.of(error)
-                    : Optional.empty());
-          }
-
-          @Override
-          public void failed(Replica.Failure failure) {
-            refusal.complete(Optional.of(failure.error()));
-          }
-        });
-    return refusal;
+    return OwnProposals.propose(replica, CommandKind.AUTH, client, command);
   }
 
   /**

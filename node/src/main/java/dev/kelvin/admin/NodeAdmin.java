@@ -8,11 +8,16 @@ import dev.kelvin.auth.RootPassword;
 import dev.kelvin.datadir.DiskFullException;
 import dev.kelvin.datadir.Identity;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.group.OwnProposals;
+import dev.kelvin.group.RaftGroup;
 import dev.kelvin.membership.MemberChanges;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.proto.care.RecoverRequest;
+import dev.kelvin.proto.care.SwitchFormatRequest;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Member;
 import dev.kelvin.store.model.MemberChange;
 import dev.kelvin.store.snapshot.Restoration;
@@ -79,9 +84,7 @@ public final class NodeAdmin implements AdminService.Life {
 
   @Override
   public void resetRoot(String password) {
-    var group =
-        node.group()
-            .orElseThrow(() -> refused(ApiError.failedPrecondition("no member runs on this node")));
+    var group = group();
     var users = group.store().auth();
     if (!users.enabled()) {
       throw refused(ApiError.AUTH_NOT_ENABLED);
@@ -96,6 +99,32 @@ public final class NodeAdmin implements AdminService.Life {
       throw refused(refusal.get());
     }
     LOG.warn("the owner of this node's data directory has given root another password");
+  }
+
+  private RaftGroup group() {
+    return node.group()
+        .orElseThrow(() -> refused(ApiError.failedPrecondition("no member runs on this node")));
+  }
+
+  @Override
+  public void switchFormat(SwitchFormatRequest request) {
+    var group = group();
+    int format = Journals.clusterFormat(group.store().journal());
+    if (request.getClusterFormat() == format) {
+      return;
+    }
+    if (request.getClusterFormat() != Journals.FORMAT) {
+      throw refused(
+          ApiError.failedPrecondition(
+              "a cluster can only switch to format %d. For format 1, restore a snapshot with --cluster-format 1"
+                  .formatted(Journals.FORMAT)));
+    }
+    var refusal =
+        await(OwnProposals.propose(group.replica(), CommandKind.FORMAT, Principal.NOBODY, request));
+    if (refusal.isPresent()) {
+      throw refused(refusal.get());
+    }
+    LOG.infof("the cluster has format %d now", Journals.FORMAT);
   }
 
   private void refuseWhileRestoring() {

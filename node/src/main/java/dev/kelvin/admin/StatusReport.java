@@ -5,6 +5,7 @@ import dev.kelvin.datadir.DataDirectory;
 import dev.kelvin.membership.MemberRegistration;
 import dev.kelvin.proto.care.State;
 import dev.kelvin.proto.care.StatusResponse;
+import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.snapshot.RevisionBump;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,6 +68,8 @@ public final class StatusReport {
         .setRevision(group.store().revision())
         .setLogSize(group.log().sizeOnDisk())
         .setStoreSize(group.store().sizeOnDisk())
+        .setClusterFormat(Journals.clusterFormat(group.store().journal()))
+        .setMigration(group.store().journal().getMigration())
         .addAllAncestors(cluster.ancestors());
     cluster.members().forEach(m -> said.addMembers(AdminMessages.member(m, raft)));
     group

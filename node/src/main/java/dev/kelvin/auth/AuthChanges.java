@@ -62,18 +62,30 @@ public final class AuthChanges {
     return refusal == null ? changes.result() : new Result(state, refusal);
   }
 
+  /** Adds the users and roles whose names are new. The caller has checked their size. */
+  public static AuthState addNew(AuthState state, AuthData added) {
+    var changes = new AuthChanges(state);
+    added.getUsersList().forEach(user -> changes.users.putIfAbsent(user.getName(), user));
+    added.getRolesList().forEach(role -> changes.roles.putIfAbsent(role.getName(), role));
+    changes.revision = Math.max(state.revision(), added.getRevision()) + 1;
+    return new AuthState(changes.data());
+  }
+
+  private AuthData data() {
+    return AuthData.newBuilder()
+        .setEnabled(enabled)
+        .setRevision(revision)
+        .setEnabledRevision(enabledRevision)
+        .addAllUsers(users.values())
+        .addAllRoles(roles.values())
+        .build();
+  }
+
   private Result result() {
     if (revision == before.revision() && enabled == before.enabled()) {
       return new Result(before, null);
     }
-    var data =
-        AuthData.newBuilder()
-            .setEnabled(enabled)
-            .setRevision(revision)
-            .setEnabledRevision(enabledRevision)
-            .addAllUsers(users.values())
-            .addAllRoles(roles.values())
-            .build();
+    var data = data();
     int bytes = data.getSerializedSize();
     return bytes > MAX_BYTES && bytes > before.data().getSerializedSize()
         ? new Result(before, ApiError.TOO_MANY_USERS)

@@ -19,6 +19,9 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.StatusRequest;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import dev.kelvin.proto.history.HistoryStatusRequest;
+import dev.kelvin.proto.history.RevisionAtRequest;
+import dev.kelvin.proto.history.VersionsRequest;
 import dev.kelvin.store.model.LeaseKeys;
 import java.util.List;
 
@@ -46,7 +49,10 @@ public record RequestRights(AuthState state, Principal client, LeaseKeys leases)
       case DeleteRangeRequest delete -> delete(delete);
       case TxnRequest txn -> txn(txn);
       case LeaseRevokeRequest revocation -> revoke(revocation.getID());
-      case LeaseGrantRequest _,
+      case VersionsRequest versions -> state.read(client, versions.getKey(), ByteString.EMPTY);
+      case HistoryStatusRequest _,
+          RevisionAtRequest _,
+          LeaseGrantRequest _,
           LeaseKeepAliveRequest _,
           LeaseLeasesRequest _,
           LeaseTimeToLiveRequest _,

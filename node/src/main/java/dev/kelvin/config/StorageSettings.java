@@ -7,6 +7,14 @@ package dev.kelvin.config;
  * @param storeCacheBytes memory for blocks read from the store
  * @param storeMemtableBytes memory for written data that the store has not flushed
  * @param diskReserveBytes usable disk space below which writes that add data are refused
+ * @param quotaBytes limit for the store; 0 for none
+ * @param clusterFormat that of a cluster that this node founds; 0 for the newest, or that of its
+ *     snapshot
  */
 public record StorageSettings(
-    long logSegmentBytes, long storeCacheBytes, long storeMemtableBytes, long diskReserveBytes) {}
+    long logSegmentBytes,
+    long storeCacheBytes,
+    long storeMemtableBytes,
+    long diskReserveBytes,
+    long quotaBytes,
+    int clusterFormat) {}

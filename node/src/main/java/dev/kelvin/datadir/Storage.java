@@ -7,6 +7,7 @@ import dev.kelvin.log.Disk;
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.log.FileDisk;
 import dev.kelvin.log.LogConfig;
+import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntryKind;
 import dev.kelvin.raft.HardState;
@@ -14,6 +15,7 @@ import dev.kelvin.store.Store;
 import dev.kelvin.store.command.CommandCodec;
 import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.command.MemberChangeCodec;
+import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Member;
 import dev.kelvin.store.model.MemberChange;
 import dev.kelvin.store.model.NoSpaceException;
@@ -94,6 +96,11 @@ public final class Storage {
       var command = codec.encode(CommandKind.AUTH, first.id(), 0, 0, lock.toByteArray());
       entries.add(new Entry(entries.size() + 1, 1, EntryKind.COMMAND, command));
     }
+    if (settings.clusterFormat() != 1) {
+      var format = SwitchFormatRequest.newBuilder().setClusterFormat(Journals.FORMAT).build();
+      var command = codec.encode(CommandKind.FORMAT, first.id(), 0, 0, format.toByteArray());
+      entries.add(new Entry(entries.size() + 1, 1, EntryKind.COMMAND, command));
+    }
     var hardState = new HardState(1, first.id(), entries.size());
     try (var log =
         DurableLog.create(new FileDisk(directory.raft()), logConfig(settings), hardState, 0, 0)) {
@@ -122,7 +129,8 @@ public final class Storage {
             FileStoreDirectory.open(directory.store()),
             storeConfig(settings),
             new MemberChange.Found(clusterId, first),
-            rootHash);
+            rootHash,
+            settings.clusterFormat());
     var at = Restoration.FOUNDED;
     DurableLog.create(
             new FileDisk(directory.raft()),

@@ -75,6 +75,7 @@ public final class RaftGroup implements AutoCloseable {
   private final LeaseClient leaseClient;
   private final LeaseForwarder leases;
   private final Compactor compactor;
+  private final JournalUpkeep journal;
   private final Defragmentation defragmentation;
   private final ReplicaEvents events;
   private final MemberMetrics measures;
@@ -93,6 +94,7 @@ public final class RaftGroup implements AutoCloseable {
       LeaseClient leaseClient,
       LeaseForwarder leases,
       Compactor compactor,
+      JournalUpkeep journal,
       Defragmentation defragmentation,
       ReplicaEvents events,
       MemberMetrics measures,
@@ -110,6 +112,7 @@ public final class RaftGroup implements AutoCloseable {
     this.leaseClient = leaseClient;
     this.leases = leases;
     this.compactor = compactor;
+    this.journal = journal;
     this.defragmentation = defragmentation;
     this.events = events;
     this.measures = measures;
@@ -207,6 +210,8 @@ public final class RaftGroup implements AutoCloseable {
     store.anticipateUsers(log);
     store.listenForSecret(secret::accept);
     var threads = new ReplicaThreads(replica, events, loops.next());
+    LongSupplier room = () -> room(store, directory, storage.diskReserveBytes());
+    var journal = new JournalUpkeep(replica, store, room, storage.quotaBytes());
     var spaceWatch =
         new DiskSpaceMonitor(
             directory.path().toString(),
@@ -215,6 +220,7 @@ public final class RaftGroup implements AutoCloseable {
             replica.space(),
             () -> {
               replica.trySpaceAgain();
+              journal.checkRoom();
               store.failure().ifPresent(events::fatal);
               // The open files of a deleted directory still take writes. The interrupt comes when
               // the group closes, before its data may be set aside.
@@ -251,13 +257,7 @@ public final class RaftGroup implements AutoCloseable {
             replicaConfig.requestTimeoutTicks() * ReplicationSettings.TICK.toMillis());
     var measures =
         new MemberMetrics(
-            logDisk,
-            applying,
-            replica.meter(),
-            store.meter(),
-            lessor,
-            log::sizeOnDisk,
-            () -> room(store, directory, storage.diskReserveBytes()));
+            logDisk, applying, replica.meter(), store.meter(), lessor, log::sizeOnDisk, room);
     var defragmentation =
         new Defragmentation(
             store, directory.disk()::getUsableSpace, storage.diskReserveBytes(), events::fatal);
@@ -275,6 +275,7 @@ public final class RaftGroup implements AutoCloseable {
         leaseClient,
         leases,
         compactor,
+        journal,
         defragmentation,
         events,
         measures,
@@ -339,6 +340,7 @@ public final class RaftGroup implements AutoCloseable {
     threads.start();
     leaderTasks.every(LeaseForwarder.PERIOD, leases::step);
     leaderTasks.every(LeaseForwarder.PERIOD, compactor::step);
+    leaderTasks.every(JournalUpkeep.PERIOD_MILLIS, journal::mark);
     leaderTasks.every(LeaseForwarder.PERIOD, watches::fitToMemory);
   }
 

@@ -2,6 +2,7 @@ package dev.kelvin.membership;
 
 import dev.kelvin.auth.AuthState;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.journal.JournalState;
 import dev.kelvin.proto.peer.JoinRequest;
 import dev.kelvin.proto.peer.JoinResponse;
 import dev.kelvin.proto.peer.PeerAddress;
@@ -34,12 +35,17 @@ public final class JoinService {
   private final Supplier<Replica> replica;
   private final Supplier<ClusterState> cluster;
   private final Supplier<AuthState> users;
+  private final Supplier<JournalState> journal;
 
   /**
    * @param replica returns null while this node is not a member
    */
   public JoinService(
-      Supplier<Replica> replica, Supplier<ClusterState> cluster, Supplier<AuthState> users) {
+      Supplier<Replica> replica,
+      Supplier<ClusterState> cluster,
+      Supplier<AuthState> users,
+      Supplier<JournalState> journal) {
+    this.journal = journal;
     this.replica = replica;
     this.cluster = cluster;
     this.users = users;
@@ -75,8 +81,9 @@ public final class JoinService {
           "a node that joins must say its incarnation and address");
       return;
     }
-    if (users.get().used() && request.getFormat() < CommandCodec.USERS) {
-      refuse(answer, ApiError.MEMBER_TOO_OLD);
+    var tooOld = CommandCodec.admission(request.getFormat(), users.get(), journal.get());
+    if (tooOld != null) {
+      refuse(answer, tooOld);
       return;
     }
     var known = cluster.get();

@@ -4,6 +4,7 @@ import dev.kelvin.config.NodeConfig;
 import dev.kelvin.datadir.Identity;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.replica.Replica;
+import dev.kelvin.store.command.CommandCodec;
 import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.command.MemberChangeCodec;
 import dev.kelvin.store.model.ClusterState;
@@ -29,7 +30,7 @@ public final class MemberRegistration {
    * The newest entry format that this build can apply. Format 3 is format 2 with the cluster's
    * secret, which builds of format 2 ignore.
    */
-  public static final int FORMAT = 3;
+  public static final int FORMAT = CommandCodec.CURRENT;
 
   private static final int SECRET_FORMAT = 3;
 

@@ -1,7 +1,6 @@
 package dev.kelvin.replica;
 
 import dev.kelvin.auth.Principal;
-import dev.kelvin.error.ApiError;
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.Transport;
@@ -191,7 +190,7 @@ public final class RaftReplica implements Replica, Transport.Receiver {
       return;
     }
     int version = CommandCodec.version(kind, client);
-    var refusal = version == 1 ? null : refusal(version);
+    var refusal = version == 1 ? null : CommandCodec.refusal(version, stateMachine.cluster());
     if (refusal != null) {
       executor.execute(() -> completion.done(new Outcome.Failed(refusal)));
       return;
@@ -251,18 +250,6 @@ public final class RaftReplica implements Replica, Transport.Receiver {
     if (requests.take(pending.request) != null) {
       pending.executor.execute(() -> pending.completion.failed(failure));
     }
-  }
-
-  /** Returns the refusal of a command if a member cannot read its format version. */
-  private ApiError refusal(int version) {
-    for (var member : stateMachine.cluster().members()) {
-      if (member.format() < version) {
-        return ApiError.failedPrecondition(
-            "member %016x (%s) runs a release without users and roles; upgrade it first"
-                .formatted(member.id(), member.name()));
-      }
-    }
-    return null;
   }
 
   @Override

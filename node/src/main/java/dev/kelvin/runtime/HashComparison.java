@@ -3,7 +3,6 @@ package dev.kelvin.runtime;
 import dev.kelvin.admin.AdminClient;
 import dev.kelvin.datadir.DivergenceException;
 import dev.kelvin.peer.PeerAddress;
-import dev.kelvin.proto.etcdserverpb.HashKVRequest;
 import dev.kelvin.proto.etcdserverpb.HashKVResponse;
 import dev.kelvin.proto.peer.HashResponse;
 import dev.kelvin.raft.Quorum;
@@ -103,8 +102,7 @@ final class HashComparison implements AutoCloseable {
 
   /** Returns empty if this member does not have the revision. */
   private Optional<HashResponse> hash(long revision) {
-    return store.hash(HashKVRequest.newBuilder().setRevision(revision).build())
-            instanceof Outcome.Done(HashKVResponse found)
+    return store.historyHash(revision) instanceof Outcome.Done(HashKVResponse found)
         ? Optional.of(
             HashResponse.newBuilder()
                 .setClusterId(store.cluster().id())

@@ -16,6 +16,7 @@ import dev.kelvin.proto.peer.HashRequest;
 import dev.kelvin.proto.peer.HashResponse;
 import dev.kelvin.proto.peer.JoinRequest;
 import dev.kelvin.proto.peer.JoinResponse;
+import dev.kelvin.store.model.Journals;
 import dev.kelvin.transport.BoundedServerChannel;
 import dev.kelvin.transport.FileDescriptors;
 import dev.kelvin.transport.PortTls;
@@ -55,7 +56,12 @@ final class PeerServer implements AutoCloseable {
       PeerMeters meters,
       PortTls tls,
       PeerRights rights) {
-    var joins = new JoinService(node::replica, node::cluster, node::users);
+    var joins =
+        new JoinService(
+            node::replica,
+            node::cluster,
+            node::users,
+            () -> node.group().map(group -> group.store().journal()).orElse(Journals.NONE));
     var leases =
         new LeasePeerService(
             () -> node.group().map(RaftGroup::leases).orElse(null), () -> node.cluster().id());

@@ -6,6 +6,7 @@ import dev.kelvin.log.CorruptLogException;
 import dev.kelvin.raft.CompactedException;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.store.rocks.StoreException;
+import dev.kelvin.store.snapshot.SnapshotExport;
 import dev.kelvin.task.LowPriority;
 import java.io.IOException;
 import java.time.Duration;
@@ -79,7 +80,7 @@ final class Scrubber implements AutoCloseable {
     pause(APPLY_MILLIS);
     int agreeing = hashes.compare(revision);
     // A copy is opened as at a start, which reads the store's list of files.
-    group.store().export(0, "").close();
+    group.store().export(SnapshotExport.Format.NATIVE, 0, "").close();
     LOG.infof(
         "verified %d MiB; %d other voters have the same keys at revision %d",
         bytes >> 20, agreeing, revision);

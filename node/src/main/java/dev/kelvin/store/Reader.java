@@ -5,6 +5,8 @@ import dev.kelvin.auth.KeyRanges;
 import dev.kelvin.proto.etcdserverpb.HashKVRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import dev.kelvin.proto.history.HistoryStatus;
+import dev.kelvin.proto.journal.JournalState;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.store.model.Alarm;
 import dev.kelvin.store.model.Change;
@@ -13,6 +15,7 @@ import dev.kelvin.store.model.Effort;
 import dev.kelvin.store.model.Lease;
 import dev.kelvin.store.model.LeaseKeys;
 import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.model.Past;
 import dev.kelvin.store.model.RangeCursor;
 import dev.kelvin.store.snapshot.SnapshotExport;
 import java.util.List;
@@ -159,7 +162,16 @@ public interface Reader {
    * @throws dev.kelvin.store.model.NoSpaceException when the disk is full
    * @throws IllegalStateException when the store is closed
    */
-  SnapshotExport export(long savedAt, String writer);
+  SnapshotExport export(SnapshotExport.Format format, long savedAt, String writer);
+
+  /** Reads only memory. */
+  JournalState journal();
+
+  /** Returns the current position, without a time. Reads only memory. */
+  HistoryStatus historyStatus();
+
+  /** Reads the past, as one state of the store has it. */
+  Outcome history(Function<Past, Outcome> work);
 
   /** Returns the current revision. The first one is 1. */
   long revision();

@@ -1,9 +1,11 @@
 package dev.kelvin.store;
 
+import com.google.common.primitives.Longs;
 import dev.kelvin.proto.etcdserverpb.HashKVResponse;
 import dev.kelvin.proto.etcdserverpb.HashResponse;
 import dev.kelvin.store.apply.Alarms;
 import dev.kelvin.store.apply.Applier;
+import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Outcome;
 import dev.kelvin.store.model.Position;
 import dev.kelvin.store.model.RangeCursor;
@@ -28,20 +30,34 @@ final class StateHash {
   }
 
   /**
-   * Computes the answer to HashKV: a CRC-32C over what can be read at a revision. These are the
-   * versions written after the last compaction and those that the compaction left alive. Rows that
-   * wait to be removed do not count.
+   * Computes the answer to HashKV in cluster format 1: a CRC-32C over what can be read at a
+   * revision. These are the versions written after the last compaction and those that the
+   * compaction left alive. Rows that wait to be removed do not count.
    *
    * @param asked the revision; 0 or less for the current one
    */
   Outcome hash(long asked) {
+    return hash(asked, true);
+  }
+
+  /**
+   * In cluster format 2, only the revision and its keys count. So no compaction changes the hash.
+   */
+  Outcome hashKv(long asked) {
+    return hash(asked, !Journals.isOn(meta.journal()));
+  }
+
+  private Outcome hash(long asked, boolean history) {
     long revision = asked <= 0 ? meta.revision() : asked;
     var refusal = Ranges.refusal(source, revision);
     if (refusal != null) {
       return new Outcome.Failed(refusal);
     }
     var hash = new LogicalHash();
-    versions(revision, hash);
+    if (!history) {
+      hash.add(Longs.toByteArray(revision));
+    }
+    versions(history ? meta.compact() : revision, revision, hash);
     return new Outcome.Done(
         HashKVResponse.newBuilder()
             .setHeader(Applier.header(meta.revision()))
@@ -57,7 +73,7 @@ final class StateHash {
     var hash = new LogicalHash();
     // The applied index is left out: an entry that changed nothing must not change the hash.
     hash.add(new Meta(Position.START, meta.revision(), meta.compact(), meta.cluster()).encode());
-    versions(meta.revision(), hash);
+    versions(meta.compact(), meta.revision(), hash);
     new LeaseRows(source)
         .leases(
             lease -> {
@@ -75,8 +91,8 @@ final class StateHash {
             .build());
   }
 
-  /** Adds the versions that can be read at a revision. */
-  private void versions(long revision, LogicalHash hash) {
+  /** Adds the versions that can be read at the revisions from the first on. */
+  private void versions(long first, long revision, LogicalHash hash) {
     byte[] current = null;
     Version alive = null;
     try (var rows = new RowIterator(source, RowFormat.after(RowFormat.HISTORY), false)) {
@@ -94,7 +110,7 @@ final class StateHash {
           alive = null;
         }
         var version = RowFormat.historyVersion(row, iterator.value());
-        if (version.mod() <= meta.compact()) {
+        if (version.mod() <= first) {
           alive = version;
         } else {
           add(hash, current, alive);

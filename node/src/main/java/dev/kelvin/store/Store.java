@@ -7,6 +7,8 @@ import dev.kelvin.auth.KeyRanges;
 import dev.kelvin.proto.etcdserverpb.HashKVRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import dev.kelvin.proto.history.HistoryStatus;
+import dev.kelvin.proto.journal.JournalState;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntrySource;
@@ -24,6 +26,7 @@ import dev.kelvin.store.model.Lease;
 import dev.kelvin.store.model.LeaseKeys;
 import dev.kelvin.store.model.LeaseListener;
 import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.model.Past;
 import dev.kelvin.store.model.Position;
 import dev.kelvin.store.model.RangeCursor;
 import dev.kelvin.store.model.StateMachine;
@@ -34,6 +37,7 @@ import dev.kelvin.store.rocks.StoreDirectory;
 import dev.kelvin.store.rocks.StoreException;
 import dev.kelvin.store.scan.CachedDatabase;
 import dev.kelvin.store.scan.DatabaseSource;
+import dev.kelvin.store.scan.JournalRows;
 import dev.kelvin.store.scan.LeaseRows;
 import dev.kelvin.store.scan.RangeCount;
 import dev.kelvin.store.snapshot.Checkpoints;
@@ -63,6 +67,7 @@ public final class Store implements StateMachine, Reader {
   private final StoreMeter meter = new StoreMeter();
   private volatile OpenStore live;
   private volatile boolean closed;
+  private volatile boolean holding = true;
   private volatile StoreException failure;
   private final RemovalWaiters removals = new RemovalWaiters();
   private volatile ChangeListener changeListener = ChangeListener.NOBODY;
@@ -188,22 +193,37 @@ public final class Store implements StateMachine, Reader {
 
   @Override
   public Outcome hash() {
-    return use(
-        state -> {
-          try (var source = DatabaseSource.snapshot(state.database())) {
-            return new StateHash(source).hash();
-          }
-        });
+    return read(source -> new StateHash(source).hash());
   }
 
   @Override
   public Outcome hash(HashKVRequest request) {
-    return use(
-        state -> {
-          try (var source = DatabaseSource.snapshot(state.database())) {
-            return new StateHash(source).hash(request.getRevision());
-          }
-        });
+    return read(source -> new StateHash(source).hashKv(request.getRevision()));
+  }
+
+  /** The hash that members compare. It includes the history, and is the same in all formats. */
+  public Outcome historyHash(long revision) {
+    return read(source -> new StateHash(source).hash(revision));
+  }
+
+  @Override
+  public JournalState journal() {
+    return live.meta().journal();
+  }
+
+  @Override
+  public HistoryStatus historyStatus() {
+    return live.meta().status();
+  }
+
+  @Override
+  public Outcome history(Function<Past, Outcome> work) {
+    return read(source -> work.apply(new JournalRows(source)));
+  }
+
+  /** Sets whether this member keeps compacted events for backups. */
+  public void holdHistory(boolean hold) {
+    holding = hold;
   }
 
   /** Sets the listener for changes. Call this before anything is applied. */
@@ -262,46 +282,33 @@ public final class Store implements StateMachine, Reader {
 
   @Override
   public int leasesWithin(List<Long> ids, KeyRanges keys) {
-    return use(
-        state -> {
-          try (var source = DatabaseSource.snapshot(state.database())) {
-            var rows = new LeaseRows(source);
-            return (int) ids.stream().takeWhile(id -> rows.areWithin(id, keys)).count();
-          }
+    return read(
+        source -> {
+          var rows = new LeaseRows(source);
+          return (int) ids.stream().takeWhile(id -> rows.areWithin(id, keys)).count();
         });
   }
 
   @Override
   public LeaseKeys leaseKeys(long id) {
-    return use(
-        state -> {
-          try (var source = DatabaseSource.snapshot(state.database())) {
-            return new LeaseRows(source).withKeys(id);
-          }
-        });
+    return read(source -> new LeaseRows(source).withKeys(id));
   }
 
   @Override
   public long leaseKeysLength(long id) {
-    return use(
-        state -> {
-          try (var source = DatabaseSource.snapshot(state.database())) {
-            var length = new LongAdder();
-            new LeaseRows(source)
-                .keys(id, key -> length.add(CodedOutputStream.computeBytesSizeNoTag(key)));
-            return length.sum();
-          }
+    return read(
+        source -> {
+          var length = new LongAdder();
+          new LeaseRows(source)
+              .keys(id, key -> length.add(CodedOutputStream.computeBytesSizeNoTag(key)));
+          return length.sum();
         });
   }
 
   @Override
   public ChangesRead changes(long from, int sub, ChangeVisitor visitor) {
-    return use(
-        state -> {
-          try (var source = DatabaseSource.snapshot(state.database())) {
-            return source.changes(from, sub, change -> visitor.visit(change, source::previous));
-          }
-        });
+    return read(
+        source -> source.changes(from, sub, change -> visitor.visit(change, source::previous)));
   }
 
   @Override
@@ -328,19 +335,19 @@ public final class Store implements StateMachine, Reader {
 
   @Override
   public boolean hasHousekeeping() {
-    return live.hasHousekeeping();
+    return live.hasHousekeeping(holding);
   }
 
   @Override
   public boolean housekeep() {
-    boolean worked = use(OpenStore::housekeep);
-    removals.removed(physicallyCompacted());
+    boolean worked = use(state -> state.housekeep(holding));
+    removals.removed(live.finishedCompaction(holding));
     return worked;
   }
 
   @Override
   public void whenRemoved(long compaction, Consumer<Boolean> then) {
-    removals.when(compaction, this::physicallyCompacted, then);
+    removals.when(compaction, () -> live.finishedCompaction(holding), then);
   }
 
   /**
@@ -437,9 +444,9 @@ public final class Store implements StateMachine, Reader {
   }
 
   @Override
-  public SnapshotExport export(long savedAt, String writer) {
+  public SnapshotExport export(SnapshotExport.Format format, long savedAt, String writer) {
     try {
-      return exports.create(savedAt, writer);
+      return exports.create(format, savedAt, writer);
     } catch (StoreException e) {
       throw failIfDamaged(e);
     }
@@ -458,7 +465,7 @@ public final class Store implements StateMachine, Reader {
     live = next;
     changeListener.changed(null, next.meta().revision());
     leaseListener.replaced();
-    removals.removed(physicallyCompacted());
+    removals.removed(live.finishedCompaction(holding));
     old.close();
     try {
       directory.discard(old.database().path());
@@ -484,6 +491,15 @@ public final class Store implements StateMachine, Reader {
    */
   public Optional<StoreException> failure() {
     return Optional.ofNullable(failure);
+  }
+
+  private <T> T read(Function<DatabaseSource, T> work) {
+    return use(
+        state -> {
+          try (var source = DatabaseSource.snapshot(state.database())) {
+            return work.apply(source);
+          }
+        });
   }
 
   /** Runs work on the current database, which stays open meanwhile. */

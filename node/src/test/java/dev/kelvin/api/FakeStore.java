@@ -24,6 +24,8 @@ import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.etcdserverpb.TxnResponse;
+import dev.kelvin.proto.history.HistoryStatus;
+import dev.kelvin.proto.journal.JournalState;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.proto.users.AuthCommand;
 import dev.kelvin.store.Reader;
@@ -32,9 +34,11 @@ import dev.kelvin.store.model.Alarm;
 import dev.kelvin.store.model.Change;
 import dev.kelvin.store.model.ChangesRead;
 import dev.kelvin.store.model.Effort;
+import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Lease;
 import dev.kelvin.store.model.LeaseKeys;
 import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.model.Past;
 import dev.kelvin.store.model.RangeCursor;
 import dev.kelvin.store.snapshot.SnapshotExport;
 import java.util.Arrays;
@@ -45,6 +49,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A store in memory. A range finds single keys only, and nothing is kept of earlier revisions. It
@@ -119,7 +124,7 @@ public final class FakeStore implements Reader {
               ? new Outcome.AuthDone(revision.get())
               : new Outcome.Failed(result.refusal());
         }
-        case MEMBER, LEASE_EXPIRE, LEASE_CHECKPOINT ->
+        case MEMBER, FORMAT, MARK, HOLD, REPLAY, LEASE_EXPIRE, LEASE_CHECKPOINT ->
             throw new IllegalArgumentException("not a request of a client");
       };
     } catch (InvalidProtocolBufferException e) {
@@ -327,7 +332,7 @@ public final class FakeStore implements Reader {
   }
 
   @Override
-  public SnapshotExport export(long savedAt, String writer) {
+  public SnapshotExport export(SnapshotExport.Format format, long savedAt, String writer) {
     throw new UnsupportedOperationException();
   }
 
@@ -349,5 +354,20 @@ public final class FakeStore implements Reader {
   @Override
   public long sizeInUse() {
     return sizeInUse;
+  }
+
+  @Override
+  public JournalState journal() {
+    return Journals.NONE;
+  }
+
+  @Override
+  public HistoryStatus historyStatus() {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Outcome history(Function<Past, Outcome> work) {
+    throw new UnsupportedOperationException();
   }
 }

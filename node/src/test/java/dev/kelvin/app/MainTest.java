@@ -7,6 +7,7 @@ import dev.kelvin.store.Feed;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.rocks.FileStoreDirectory;
 import dev.kelvin.store.rocks.StoreConfig;
+import dev.kelvin.store.snapshot.SnapshotExport;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -60,7 +61,7 @@ class MainTest {
       var feed = new Feed(store);
       feed.add(Feed.put("k", "v"));
       feed.apply();
-      try (var export = store.export(0, "1.2.3");
+      try (var export = store.export(SnapshotExport.Format.NATIVE, 0, "1.2.3");
           var out = Files.newOutputStream(file)) {
         for (var bytes = export.next(4096); bytes != null; bytes = export.next(4096)) {
           out.write(bytes);

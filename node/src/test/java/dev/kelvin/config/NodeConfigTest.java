@@ -25,7 +25,7 @@ class NodeConfigTest {
         List.of(),
         new ReplicationSettings(
             Duration.ofMillis(100), Duration.ofSeconds(1), logRetentionBytes, 1 << 20),
-        new StorageSettings(4 << 20, 8 << 20, 8 << 20, 1 << 20),
+        new StorageSettings(4 << 20, 8 << 20, 8 << 20, 1 << 20, 0, 2),
         AutoCompaction.OFF,
         Optional.empty(),
         PortTls.NONE,

@@ -21,7 +21,7 @@ class JoinServiceTest {
 
   private JoinResponse join(String peerUrl) {
     var response = new CompletableFuture<JoinResponse>();
-    new JoinService(() -> node.replica, node::cluster, () -> node.store.auth)
+    new JoinService(() -> node.replica, node::cluster, () -> node.store.auth, node.store::journal)
         .join(
             JoinRequest.newBuilder().setIncarnation(2).addPeerUrls(peerUrl).build(),
             () -> false,

@@ -65,7 +65,7 @@ class EveryCallIT {
   private static final Map<String, Rule> CLIENT_PORT =
       rules(
           "Auth/Authenticate Auth/AuthStatus Health/Check Health/Watch",
-          "Cluster/MemberList Lease/LeaseGrant Lease/LeaseTimeToLive Maintenance/Alarm Maintenance/Status",
+          "Cluster/MemberList Lease/LeaseGrant Lease/LeaseTimeToLive Maintenance/Alarm Maintenance/Status History/Status History/RevisionAt",
           """
       KV/Range KV/RangeStream KV/Put KV/DeleteRange KV/Txn KV/Compact Watch/Watch
       KeyValue/Get KeyValue/Set KeyValue/Delete Lease/LeaseRevoke Lease/LeaseKeepAlive Lease/LeaseLeases
@@ -75,7 +75,8 @@ class EveryCallIT {
       Election/Campaign Election/Proclaim Election/Leader Election/Observe Election/Resign
       Auth/AuthEnable Auth/AuthDisable Auth/UserAdd Auth/UserGet Auth/UserList Auth/UserDelete
       Auth/UserChangePassword Auth/UserGrantRole Auth/UserRevokeRole Auth/RoleAdd Auth/RoleGet
-      Auth/RoleList Auth/RoleDelete Auth/RoleGrantPermission Auth/RoleRevokePermission""");
+      Auth/RoleList Auth/RoleDelete Auth/RoleGrantPermission Auth/RoleRevokePermission
+          History/Versions History/Snapshot History/Hold History/Changes Migration/Status Migration/Replay""");
 
   /** Bootstrap and Join change nothing at a member. Only TLS guards the last three. */
   private static final Map<String, Rule> PEER_PORT =
@@ -86,7 +87,7 @@ class EveryCallIT {
           "",
           """
       Care/Add Care/Promote Care/Remove Care/Update Care/Transfer Care/Leave Care/SetAside
-      Care/Recover Care/LogLevel Care/ResetRoot Peer/Join Peer/Hash""");
+      Care/Recover Care/LogLevel Care/ResetRoot Care/SwitchFormat Peer/Join Peer/Hash""");
 
   private static final Map<String, Rule> HTTP_API =
       rules(
@@ -99,7 +100,7 @@ class EveryCallIT {
       """
       {"key": "aw==", "name": "aw==", "lease": 7, "ID": 7, "TTL": 600, "compare": [{"key": "aw=="}],
        "create_request": {"key": "aw=="}, "leader": {"name": "aw==", "key": "aw==", "rev": 1, "lease": 7},
-       "peerURLs": ["http://127.0.0.1:1"], "peer_urls": ["http://127.0.0.1:1"], "incarnation": 1, "format": 3,
+       "peerURLs": ["http://127.0.0.1:1"], "peer_urls": ["http://127.0.0.1:1"], "incarnation": 1, "format": 4,
        "level": "info", "routing": {"forwarded": true}}""";
 
   private static final Pattern REFUSAL =

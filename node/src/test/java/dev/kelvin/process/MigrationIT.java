@@ -80,7 +80,7 @@ class MigrationIT {
 
   private void leave(NodeProcess node, EtcdProcess etcd, String login) {
     shell(
-        "etcdctl --dial-timeout 20s --endpoints %s %s snapshot save kelvin.db && kelvin snapshot convert kelvin.db back.db"
+        "etcdctl --dial-timeout 20s --endpoints %s %s snapshot save back.db"
             .formatted(node.clientAddress(), login));
     assertEquals(
         shell("etcdutl snapshot status back.db"), shell("kelvin etcdutl snapshot status back.db"));
@@ -88,11 +88,11 @@ class MigrationIT {
     etcd.start(EtcdProcess.initialCluster(List.of(etcd)));
   }
 
-  private static long revision(ServerProcess server) {
+  static long revision(ServerProcess server) {
     return server.kv().range(Feed.range("x", "")).getHeader().getRevision();
   }
 
-  private static void write(ServerProcess server, RandomRequests requests) {
+  static void write(ServerProcess server, RandomRequests requests) {
     for (int i = 0; i < 300; i++) {
       try {
         switch (requests.command(revision(server))) {
@@ -117,7 +117,7 @@ class MigrationIT {
   }
 
   /** All keys at all revisions, and the keys of all leases. */
-  private static Map<String, Object> history(ServerProcess server) {
+  static Map<String, Object> history(ServerProcess server) {
     var history = new TreeMap<String, Object>();
     for (long revision = revision(server); revision > 0; revision--) {
       try {

@@ -173,11 +173,41 @@ class RollingUpgrade {
     }
   }
 
+  @Test
+  void theFormatIsSwitchedOnlyWhenAllMembersCanFollow() throws Exception {
+    try (var cluster = LocalCluster.start(released, dir);
+        var late = new NodeProcess(dir, "late")) {
+      var first = cluster.nodes.getFirst();
+      var kelvin = KelvinCommand.of(first);
+      var at = "--node=" + first.peerAddress();
+      Kv.put(first, "k", "before");
+      for (var node : cluster.nodes) {
+        var refusal = kelvin.run("admin", "format", "2", at).err();
+        assertTrue(refusal.contains("; upgrade "), refusal);
+        node.stop();
+        node.runs(NodeProcess.KELVIN).start().awaitReady();
+      }
+      assertEquals("1\n", kelvin.ok("admin", "format", at));
+      first.await(
+          "the switch",
+          Duration.ofSeconds(20),
+          () -> kelvin.run("admin", "format", "2", at).out().equals("2\n"));
+      assertTrue(kelvin.run("admin", "format", "1", at).err().contains("restore a snapshot"));
+      cluster.awaitEqualHashes();
+      late.runs(released).start("--join=" + first.peerAddress());
+      late.await(
+          "a refusal", Duration.ofSeconds(30), () -> late.output().contains("start a later one"));
+      first.stop();
+      assertEquals(1, first.runs(released).start().awaitExit());
+      assertEquals("before", Kv.read(first.runs(NodeProcess.KELVIN).start().awaitReady(), "k"));
+    }
+  }
+
   /** This build writes such a deletion in a way of its own. */
   @Test
   void keysThatALargeCommandDeletedStayDeletedAfterADowngrade() throws Exception {
-    try (var cluster = LocalCluster.alone(dir)) {
-      var node = cluster.nodes.getFirst();
+    try (var node = new NodeProcess(dir, "n1")) {
+      node.start("--bootstrap", "--cluster-format=1").awaitReady();
       for (int i = 0; i < 20; i++) {
         // Together the keys are more than one write holds.
         Kv.put(node, "k" + i + "x".repeat(500_000), "deleted");

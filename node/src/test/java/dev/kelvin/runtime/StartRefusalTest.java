@@ -90,7 +90,7 @@ public class StartRefusalTest {
         List.of(),
         List.of(),
         new ReplicationSettings(Duration.ofMillis(100), Duration.ofSeconds(1), 8 << 20, 1 << 20),
-        new StorageSettings(1 << 20, 8 << 20, 8 << 20, 1 << 20),
+        new StorageSettings(1 << 20, 8 << 20, 8 << 20, 1 << 20, 0, 2),
         AutoCompaction.OFF,
         Optional.empty(),
         PortTls.NONE,

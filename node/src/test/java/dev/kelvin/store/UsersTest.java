@@ -28,6 +28,7 @@ import dev.kelvin.store.model.Outcome;
 import dev.kelvin.store.rocks.FileStoreDirectory;
 import dev.kelvin.store.rocks.StoreConfig;
 import dev.kelvin.store.snapshot.Restoration;
+import dev.kelvin.store.snapshot.SnapshotExport;
 import dev.kelvin.store.snapshot.SnapshotFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -225,7 +226,7 @@ class UsersTest {
     var restored = FileStoreDirectory.open(dir.resolve("new"));
     var first = new Member(1, "new", List.of("http://new:1"), List.of(), false, 1, 2);
     new Restoration(file, 0, false)
-        .restore(restored, config, new MemberChange.Found(9, first), Optional.empty());
+        .restore(restored, config, new MemberChange.Found(9, first), Optional.empty(), 1);
     try (var next = Store.open(restored, config)) {
       assertUsersAre(next);
       assertEquals(3, format(next, file));
@@ -233,7 +234,7 @@ class UsersTest {
   }
 
   private static int format(Store store, Path file) throws Exception {
-    try (var export = store.export(0, "1.2.3");
+    try (var export = store.export(SnapshotExport.Format.NATIVE, 0, "1.2.3");
         var out = Files.newOutputStream(file)) {
       for (var bytes = export.next(4096); bytes != null; bytes = export.next(4096)) {
         out.write(bytes);

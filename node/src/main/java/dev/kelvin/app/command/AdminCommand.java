@@ -33,6 +33,7 @@ import dev.kelvin.proto.care.SetAsideRequest;
 import dev.kelvin.proto.care.State;
 import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.care.StatusResponse;
+import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.proto.care.TransferRequest;
 import dev.kelvin.tls.ChannelSecurity;
 import dev.kelvin.tls.TlsFailure;
@@ -89,6 +90,8 @@ final class AdminCommand {
         "Renames the data of a removed or damaged member. The node then waits with an empty disk."),
     LOG_LEVEL(
         "[LEVEL]", "Shows or changes the log level of a node: error, warn, info, debug, trace."),
+    FORMAT(
+        "[NUMBER]", "Shows the cluster format, or switches to 2. Earlier releases cannot read it."),
     RESET_ROOT("FILE", "Gives root the password in this file. Needs --data-dir."),
     RECOVER(
         "MEMBER",
@@ -260,6 +263,7 @@ final class AdminCommand {
         var level = parameters.isEmpty() ? "" : parameters.getFirst();
         out.println(node.logLevel(LogLevelRequest.newBuilder().setLevel(level).build()).getLevel());
       }
+      case FORMAT -> out.println(format(node, parameters));
       case RESET_ROOT -> {
         var password =
             new OptionSources.Value(parameters.getFirst(), "FILE")
@@ -269,6 +273,31 @@ final class AdminCommand {
       }
       case RECOVER -> show(recover(node, id(parameters), bump(given.text(BUMP.name()))));
     }
+  }
+
+  private static int format(CareBlockingStub node, List<String> parameters) {
+    var wanted =
+        parameters.stream()
+            .map(text -> new OptionSources.Value(text, "NUMBER").parse(OptionParser::clusterFormat))
+            .findFirst();
+    var status = node.status(StatusRequest.getDefaultInstance());
+    if (status.getMembersCount() == 0) {
+      throw Status.FAILED_PRECONDITION
+          .withDescription("no member runs on this node")
+          .asRuntimeException();
+    }
+    int format = Math.max(1, status.getClusterFormat());
+    if (wanted.orElse(format) == format) {
+      return format;
+    }
+    if (status.getClusterFormat() == 0) {
+      throw Status.FAILED_PRECONDITION
+          .withDescription("its release has only format 1; upgrade all members first")
+          .asRuntimeException();
+    }
+    return node.switchFormat(
+            SwitchFormatRequest.newBuilder().setClusterFormat(wanted.get()).build())
+        .getClusterFormat();
   }
 
   private StatusResponse recover(CareBlockingStub node, long member, long bump) {

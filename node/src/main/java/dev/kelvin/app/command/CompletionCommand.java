@@ -6,7 +6,9 @@ import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Completion;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.UsageException;
+import dev.kelvin.migration.MigrateCommand;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The command {@code kelvin completion SHELL}. It prints a script that completes commands, options
@@ -34,7 +36,9 @@ final class CompletionCommand {
     }
     // Only the build uses the command `train`.
     var ofNode =
-        CommandLineParser.KELVIN.commands().stream()
+        Stream.<Command<?>>concat(
+                CommandLineParser.KELVIN.commands().stream(),
+                MigrateCommand.PROGRAM.commands().stream())
             .filter(command -> command != TrainCommand.COMMAND)
             .toList();
     console.out().print(Completion.script(Commands.KELVIN, ofNode));

@@ -4,6 +4,7 @@ import dev.kelvin.cli.Exit;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
+import dev.kelvin.proto.etcdfiles.Origin;
 import dev.kelvin.store.snapshot.EtcdSnapshots;
 import dev.kelvin.store.snapshot.SnapshotFile;
 import java.io.PrintWriter;
@@ -55,43 +56,50 @@ final class SnapshotCommand {
     var file = Path.of(given.parameter(0));
     boolean json = given.text(OUTPUT.name()).equals("json");
     if (EtcdSnapshots.is(file)) {
-      console
-          .out()
-          .println(EtcdutlCommand.format(EtcdSnapshots.status(file), json ? "json" : "table"));
-    } else if (json) {
-      json(SnapshotFile.check(file), console.out());
+      var status = EtcdSnapshots.status(file);
+      EtcdSnapshots.origin(file)
+          .ifPresentOrElse(
+              origin -> show(origin, status.hash(), file.toFile().length(), json, console.out()),
+              () -> console.out().println(EtcdutlCommand.format(status, json ? "json" : "table")));
     } else {
-      table(SnapshotFile.check(file), console.out());
+      var summary = SnapshotFile.check(file);
+      show(summary.header().origin(), summary.hash(), summary.size(), json, console.out());
     }
     return ParsedCommandLine.exit(Exit.OK);
   }
 
-  private static void table(SnapshotFile.Summary summary, PrintWriter out) {
-    var header = summary.header();
-    out.printf("hash              %08x%n", summary.hash());
-    out.printf("revision          %d%n", header.revision());
-    out.printf("compact revision  %d%n", Math.max(0, header.compact()));
-    out.printf("total keys        %d%n", header.keys());
-    out.printf("leases            %d%n", header.leases());
-    out.printf("total size        %d%n", summary.size());
-    out.printf("cluster           %016x%n", header.cluster());
-    out.printf("saved at          %s%n", Instant.ofEpochMilli(header.savedAt()));
-    out.printf("written by        kelvin %s%n", header.writer());
+  private static void show(Origin origin, int hash, long bytes, boolean json, PrintWriter out) {
+    if (json) {
+      json(origin, hash, bytes, out);
+    } else {
+      table(origin, hash, bytes, out);
+    }
+  }
+
+  private static void table(Origin origin, int hash, long bytes, PrintWriter out) {
+    out.printf("hash              %08x%n", hash);
+    out.printf("revision          %d%n", origin.getRevision());
+    out.printf("compact revision  %d%n", Math.max(0, origin.getCompactRevision()));
+    out.printf("total keys        %d%n", origin.getKeys());
+    out.printf("leases            %d%n", origin.getLeases());
+    out.printf("total size        %d%n", bytes);
+    out.printf("cluster           %016x%n", origin.getClusterId());
+    out.printf("saved at          %s%n", Instant.ofEpochMilli(origin.getTimeMillis()));
+    out.printf("written by        kelvin %s%n", origin.getVersion());
   }
 
   /** The first four fields have the names that etcdutl uses. */
-  private static void json(SnapshotFile.Summary summary, PrintWriter out) {
-    var header = summary.header();
+  private static void json(Origin origin, int hash, long bytes, PrintWriter out) {
     out.printf(
         "{\"hash\":%d,\"revision\":%d,\"totalKey\":%d,\"totalSize\":%d,\"compactRevision\":%d,\"leases\":%d,\"cluster\":\"%016x\",\"savedAt\":\"%s\",\"writtenBy\":\"%s\"}%n",
-        Integer.toUnsignedLong(summary.hash()),
-        header.revision(),
-        header.keys(),
-        summary.size(),
-        Math.max(0, header.compact()),
-        header.leases(),
-        header.cluster(),
-        Instant.ofEpochMilli(header.savedAt()),
-        header.writer().replaceAll("[^A-Za-z0-9._+-]", "?"));
+        Integer.toUnsignedLong(hash),
+        origin.getRevision(),
+        origin.getKeys(),
+        bytes,
+        Math.max(0, origin.getCompactRevision()),
+        origin.getLeases(),
+        origin.getClusterId(),
+        Instant.ofEpochMilli(origin.getTimeMillis()),
+        origin.getVersion().replaceAll("[^A-Za-z0-9._+-]", "?"));
   }
 }

@@ -180,7 +180,21 @@ public final class OptionParser {
     return new Limits(
         (int) size(ServerOption.MAX_REQUEST_BYTES, KIB, MAX_REQUEST),
         get(ServerOption.MAX_TXN_OPS, OptionParser::ops),
-        size(ServerOption.QUOTA_BACKEND_BYTES, 0, 1024 * GIB));
+        quotaBytes());
+  }
+
+  private long quotaBytes() {
+    return size(ServerOption.QUOTA_BACKEND_BYTES, 0, 1024 * GIB);
+  }
+
+  /**
+   * @throws IllegalArgumentException if this release has no such format
+   */
+  public static int clusterFormat(String text) {
+    if (!text.matches("[12]")) {
+      throw new IllegalArgumentException("must be 1 or 2");
+    }
+    return Integer.parseInt(text);
   }
 
   private StorageSettings storage() {
@@ -194,7 +208,9 @@ public final class OptionParser {
             .orElse(memory.map(MemorySizes::blockCacheBytes).orElse(64 * MIB)),
         sizeOrAuto(ServerOption.STORE_MEMTABLE_SIZE, MIB, 64 * GIB)
             .orElse(memory.map(MemorySizes::memtableBytes).orElse(64 * MIB)),
-        size(ServerOption.DISK_RESERVE, MIB, 1024 * GIB));
+        size(ServerOption.DISK_RESERVE, MIB, 1024 * GIB),
+        quotaBytes(),
+        get(ServerOption.CLUSTER_FORMAT, text -> text.equals("auto") ? 0 : clusterFormat(text)));
   }
 
   private Optional<Restoration> restoration(boolean bootstrap) {

@@ -114,6 +114,11 @@ public enum ServerOption {
       "BOOLEAN",
       "false",
       "With damaged data, start and wait to be replaced. The operator sets this."),
+  CLUSTER_FORMAT(
+      "cluster-format",
+      "NUMBER",
+      "auto",
+      "Format of a cluster that this node creates: 1 admits earlier releases. auto is 2, or that of a snapshot. To switch: kelvin admin format."),
   FROM_SNAPSHOT(
       "from-snapshot",
       "FILE",

@@ -81,11 +81,12 @@ public final class Alarms {
     return noSpace && GrowthCheck.adds(command) ? ApiError.NO_SPACE : null;
   }
 
-  private static boolean changes(Command command) throws InvalidProtocolBufferException {
+  static boolean changes(Command command) throws InvalidProtocolBufferException {
     return switch (command.kind()) {
-      case PUT, TIMED_PUT, DELETE_RANGE, COMPACT, LEASE_GRANT, LEASE_REVOKE, LEASE_EXPIRE -> true;
+      case PUT, TIMED_PUT, DELETE_RANGE, COMPACT, LEASE_GRANT, LEASE_REVOKE, LEASE_EXPIRE, REPLAY ->
+          true;
       case TXN -> !ReadOnlyTxn.onlyReads(Payloads.parse(TxnRequest.parser(), command.payload()));
-      case LEASE_CHECKPOINT, ALARM, MEMBER, AUTH -> false;
+      case LEASE_CHECKPOINT, ALARM, MEMBER, AUTH, FORMAT, MARK, HOLD -> false;
     };
   }
 

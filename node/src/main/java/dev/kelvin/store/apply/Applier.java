@@ -10,6 +10,7 @@ import dev.kelvin.auth.Principal;
 import dev.kelvin.auth.RequestRights;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.memory.MemoryPlan;
+import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.proto.etcdserverpb.AlarmRequest;
 import dev.kelvin.proto.etcdserverpb.AlarmResponse;
 import dev.kelvin.proto.etcdserverpb.AlarmType;
@@ -27,6 +28,10 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import dev.kelvin.proto.history.HoldRequest;
+import dev.kelvin.proto.history.Mark;
+import dev.kelvin.proto.journal.JournalState;
+import dev.kelvin.proto.migration.ReplayRequest;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.proto.users.AuthCommand;
 import dev.kelvin.store.command.Command;
@@ -44,7 +49,9 @@ import dev.kelvin.store.model.Outcome;
 import dev.kelvin.store.model.StoreMeter;
 import dev.kelvin.store.model.Version;
 import dev.kelvin.store.read.Ranges;
+import dev.kelvin.store.rocks.RowBatch;
 import dev.kelvin.store.rocks.RowFormat;
+import dev.kelvin.store.scan.DatabaseSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -59,6 +66,9 @@ import java.util.function.Function;
 public final class Applier {
   private final WriteTxn state;
   private final LeaseBatch leases;
+  private final DatabaseSource base;
+  private final RowBatch rows;
+  private final JournalBatch journal;
   private ClusterState cluster;
   private final StoreMeter.Batch counts = new StoreMeter.Batch();
   private Alarms alarms;
@@ -96,13 +106,17 @@ public final class Applier {
   Applier(
       WriteTxn state,
       LeaseBatch leases,
-      ClusterState cluster,
+      DatabaseSource base,
+      RowBatch rows,
       Alarms alarms,
       AuthState auth,
       boolean tell) {
     this.state = state;
     this.leases = leases;
-    this.cluster = cluster;
+    this.base = base;
+    this.rows = rows;
+    cluster = base.meta().cluster();
+    journal = new JournalBatch(base.meta().journal(), rows);
     this.alarms = alarms;
     this.auth = auth;
     told = tell ? new ArrayList<>() : null;
@@ -130,6 +144,14 @@ public final class Applier {
     return auth;
   }
 
+  void auth(AuthState next) {
+    auth = next;
+  }
+
+  JournalState journal() {
+    return journal.state();
+  }
+
   LeaseBatch leases() {
     return leases;
   }
@@ -153,7 +175,7 @@ public final class Applier {
     longestEntry = Math.max(longestEntry, command.payload().size());
     answerLeft = MAX_ANSWER;
     try {
-      var refusal = alarms.refusal(command);
+      var refusal = refusal(command);
       if (refusal != null) {
         return new Outcome.Failed(refusal);
       }
@@ -170,18 +192,41 @@ public final class Applier {
             case LEASE_CHECKPOINT ->
                 checkpoint(LeaseCommand.Checkpoint.decode(command.payload()), term);
             case ALARM -> alarm(parse(AlarmRequest.parser(), command));
+            case FORMAT ->
+                journal.switchFormat(
+                    parse(SwitchFormatRequest.parser(), command), cluster, state.revision());
+            case MARK -> journal.mark(parse(Mark.parser(), command), state);
+            case HOLD ->
+                journal.hold(parse(HoldRequest.parser(), command), cluster.id(), state.revision());
+            case REPLAY ->
+                new Replay(this, journal, base, rows).run(parse(ReplayRequest.parser(), command));
             case MEMBER -> member(command.payload().toByteArray());
             // Parts of it are stored, and other releases store their unknown fields, too.
             case AUTH -> changeUsers(AuthCommand.parseFrom(command.payload()));
           };
-      leases.settle();
-      if (changes > 0) {
-        state.revision(state.revision() + 1);
-      }
+      endRevision(revisionSoFar());
       return answerLeft < 0 ? new Outcome.Failed(ApiError.ANSWER_TOO_LONG) : outcome;
     } catch (InvalidProtocolBufferException e) {
       return new Outcome.Failed(ApiError.MALFORMED);
     }
+  }
+
+  /** Returns why a command is refused whatever it asks for; or null. */
+  private ApiError refusal(Command command) throws InvalidProtocolBufferException {
+    var refusal =
+        switch (command.kind()) {
+          case AUTH, HOLD, REPLAY -> auth.admin(client);
+          case COMPACT -> null;
+          default -> journal.isCopy() && Alarms.changes(command) ? ApiError.MIGRATING : null;
+        };
+    return refusal == null ? alarms.refusal(command) : refusal;
+  }
+
+  /** Makes a revision the current one. The next change begins the one after it. */
+  void endRevision(long revision) {
+    leases.settle();
+    state.revision(revision);
+    changes = 0;
   }
 
   private static <M extends Message> M parse(Parser<M> parser, Command command)
@@ -251,7 +296,7 @@ public final class Applier {
       return new Outcome.Failed(ApiError.LEASE_EXISTS);
     }
     put(request.put());
-    leases.grant(lease, request.seconds(), true);
+    grant(lease, request.seconds(), true);
     return wanted ? new Outcome.PutDone(revisionSoFar()) : null;
   }
 
@@ -368,6 +413,23 @@ public final class Applier {
     write(key, Version.tombstone(state.revision() + 1, changes), version);
   }
 
+  /** Writes a version that was made elsewhere. */
+  void write(KeyValue kv) {
+    long mod = state.revision() + 1;
+    write(
+        kv.getKey(),
+        kv.getVersion() == 0
+            ? Version.tombstone(mod, changes)
+            : new Version(
+                mod,
+                changes,
+                kv.getCreateRevision(),
+                kv.getVersion(),
+                kv.getLease(),
+                kv.getValue()),
+        state.current(kv.getKey()));
+  }
+
   private void write(ByteString key, Version version, Version previous) {
     state.write(key, version, previous);
     if (told != null) {
@@ -400,6 +462,7 @@ public final class Applier {
       return new Outcome.Failed(ApiError.FUTURE_REVISION);
     }
     state.compact(revision);
+    journal.add(state.revision(), entry -> entry.setCompactedRevision(revision));
     return new Outcome.Done(
         CompactionResponse.newBuilder().setHeader(header(state.revision())).build());
   }
@@ -412,13 +475,20 @@ public final class Applier {
     if (leases.get(id) != null) {
       return new Outcome.Failed(ApiError.LEASE_EXISTS);
     }
-    leases.grant(id, request.getTTL(), false);
+    grant(id, request.getTTL(), false);
     return new Outcome.Done(
         LeaseGrantResponse.newBuilder()
             .setHeader(header(state.revision()))
             .setID(id)
             .setTTL(request.getTTL())
             .build());
+  }
+
+  private void grant(long lease, long seconds, boolean own) {
+    leases.grant(lease, seconds, own);
+    journal.add(
+        revisionSoFar(),
+        entry -> entry.getGrantBuilder().setLease(lease).setTtlSeconds(seconds).setOwn(own));
   }
 
   private Outcome revoke(LeaseRevokeRequest request) {
@@ -480,6 +550,7 @@ public final class Applier {
           bury(key, version);
         });
     leases.remove(lease);
+    journal.add(revisionSoFar(), entry -> entry.setEndedLease(lease));
     return true;
   }
 
@@ -519,8 +590,9 @@ public final class Applier {
 
   private Outcome member(byte[] payload) {
     var change = MemberChangeCodec.decode(payload);
-    if (auth.used() && format(change) < CommandCodec.USERS) {
-      return new Outcome.Failed(ApiError.MEMBER_TOO_OLD);
+    var refusal = CommandCodec.admission(format(change), auth, journal.state());
+    if (refusal != null) {
+      return new Outcome.Failed(refusal);
     }
     var result = Members.apply(cluster, change);
     cluster = result.cluster();
@@ -537,11 +609,12 @@ public final class Applier {
   }
 
   private Outcome changeUsers(AuthCommand request) {
-    var refusal = auth.admin(client);
-    if (refusal != null) {
-      return new Outcome.Failed(refusal);
-    }
+
     var result = AuthChanges.apply(auth, request);
+    if (result.state() != auth) {
+      journal.add(
+          state.revision(), entry -> entry.setUserChange(request.toBuilder().clearClusterSecret()));
+    }
     auth = result.state();
     return result.refusal() == null
         ? new Outcome.AuthDone(state.revision())

@@ -74,6 +74,14 @@ final class LeaseBatch {
     told.add(new LeaseChange.Checkpointed(id, remaining));
   }
 
+  int count() {
+    int count = known.size();
+    for (var lease : touched.entrySet()) {
+      count += (lease.getValue().isPresent() ? 1 : 0) - (known.containsKey(lease.getKey()) ? 1 : 0);
+    }
+    return count;
+  }
+
   private void set(Lease lease) {
     touched.put(lease.id(), Optional.of(lease));
     rows.put(RowFormat.lease(lease.id()), RowFormat.leaseValue(lease));

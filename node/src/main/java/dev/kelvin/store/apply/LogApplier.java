@@ -172,7 +172,7 @@ final class LogApplier {
     try (var base = DatabaseSource.latest(database, before)) {
       var batch = new LeaseBatch(base, leases, rows);
       var state = new Overlay(base, database, batch, rows, writeBytes);
-      var run = new Run(state, batch, before, changeListener.wanted());
+      var run = new Run(state, batch, base, rows, changeListener.wanted());
       int next = first;
       try {
         while (next < entries.size() && rows.size() < partBytes) {
@@ -212,7 +212,7 @@ final class LogApplier {
       try (var base = DatabaseSource.latest(database, before)) {
         var batch = new LeaseBatch(base, leases, last);
         try (var state = new StreamedWrite(database, before, batch, rows, partBytes)) {
-          var run = new Run(state, batch, before, false);
+          var run = new Run(state, batch, base, last, false);
           run.carryOut(number);
           state.flush();
           boolean indexed = state.revision() == before.revision() || state.indexAsRange(last);
@@ -255,11 +255,10 @@ final class LogApplier {
     private final List<Answer> answers = new ArrayList<>();
     private final List<MembershipEntry> memberships = new ArrayList<>();
 
-    Run(WriteTxn state, LeaseBatch batch, Meta before, boolean tell) {
+    Run(WriteTxn state, LeaseBatch batch, DatabaseSource base, RowBatch rows, boolean tell) {
       this.state = state;
       this.batch = batch;
-      applier =
-          new Applier(state, batch, before.cluster(), live.currentAlarms(), live.auth(), tell);
+      applier = new Applier(state, batch, base, rows, live.currentAlarms(), live.auth(), tell);
     }
 
     void carryOut(int number) {
@@ -289,7 +288,8 @@ final class LogApplier {
               state.compact(),
               applier.cluster(),
               indexed,
-              applier.auth().used());
+              applier.auth().used(),
+              applier.journal());
       live.publish(
           rows,
           next,

@@ -9,6 +9,7 @@ import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.store.model.Alarm;
 import dev.kelvin.store.model.ChangeListener;
+import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Lease;
 import dev.kelvin.store.model.LeaseListener;
 import dev.kelvin.store.model.NoSpaceException;
@@ -306,20 +307,34 @@ public final class OpenStore {
     }
   }
 
-  public boolean hasHousekeeping() {
-    return housekeeping.done() < meta.compact() || countsDue() || database.flushDue();
+  /** Returns the revision up to which compacted rows may be removed now. */
+  private static long removable(Meta meta, boolean holding) {
+    return holding
+        ? Math.min(meta.compact(), Journals.heldRevision(meta.journal()))
+        : meta.compact();
   }
 
-  public boolean housekeep() {
+  /** Returns the last compaction of which nothing is left but what a backup holds. */
+  public long finishedCompaction(boolean holding) {
+    var now = meta;
+    long done = housekeeping.done();
+    return done < removable(now, holding) ? done : Math.max(done, now.compact());
+  }
+
+  public boolean hasHousekeeping(boolean holding) {
+    return housekeeping.done() < removable(meta, holding) || countsDue() || database.flushDue();
+  }
+
+  public boolean housekeep(boolean holding) {
     if (!tidying.tryLock()) {
-      return hasHousekeeping();
+      return hasHousekeeping(holding);
     }
     try {
       if (database.flushDue()) {
         database.flush();
       }
       countKeys();
-      long compact = meta.compact();
+      long compact = removable(meta, holding);
       if (housekeeping.done() >= compact) {
         return false;
       }

@@ -95,7 +95,10 @@ final class Overlay extends WriteTxn {
     var row = RowFormat.now(key);
     if (version.deleted()) {
       rows.delete(row);
-      deleted.add(key);
+      // A migration can bring the deletion of a key whose versions etcd has compacted.
+      if (previous != null) {
+        deleted.add(key);
+      }
     } else {
       rows.put(row, RowFormat.nowValue(version));
       if (previous == null) {

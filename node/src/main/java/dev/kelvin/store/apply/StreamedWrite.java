@@ -63,7 +63,8 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
                 meta.compact(),
                 meta.cluster(),
                 false,
-                meta.users()));
+                meta.users(),
+                meta.journal()));
   }
 
   @Override
@@ -121,7 +122,7 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
     } else {
       deletesInOrder &= ByteString.unsignedLexicographicalComparator().compare(lastKey, key) < 0;
     }
-    deletesInOrder &= version.deleted();
+    deletesInOrder &= version.deleted() && previous != null;
     lastKey = key;
     if (rows.size() >= partBytes) {
       flush();

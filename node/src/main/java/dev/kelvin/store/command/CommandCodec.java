@@ -1,7 +1,12 @@
 package dev.kelvin.store.command;
 
 import com.google.protobuf.UnsafeByteOperations;
+import dev.kelvin.auth.AuthState;
 import dev.kelvin.auth.Principal;
+import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.journal.JournalState;
+import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.UnknownFormatException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -12,15 +17,18 @@ import java.nio.charset.StandardCharsets;
  * Encodes and decodes the data of log entries. {@link Command} describes the layout.
  *
  * <p>Stateless. The members of a cluster may run different releases, so each entry is written in
- * the oldest version that can express it ({@link #version}). A cluster without users and roles has
- * only entries of version 1.
+ * the oldest version that can express it ({@link #version}). A cluster of format 1 without users
+ * and roles has only entries of version 1.
  */
 public final class CommandCodec {
   /** The newest format version that this release reads. */
-  public static final int CURRENT = 2;
+  public static final int CURRENT = 4;
 
   /** The first format version with users and roles. */
   public static final int USERS = 2;
+
+  /** The format version that the members of a cluster with a journal must read. */
+  public static final int JOURNAL = 4;
 
   private static final int EXTENSION = 26;
   private static final int HEADER = EXTENSION + 2;
@@ -46,7 +54,11 @@ public final class CommandCodec {
 
   /** Returns the format version in which a command is written. */
   public static int version(CommandKind kind, Principal client) {
-    return kind == CommandKind.AUTH || !client.isNobody() ? USERS : 1;
+    return switch (kind) {
+      case FORMAT, MARK, HOLD, REPLAY -> JOURNAL;
+      case AUTH -> USERS;
+      default -> client.isNobody() ? 1 : USERS;
+    };
   }
 
   /** Encodes the data of an entry that a node proposes on its own behalf. */
@@ -142,5 +154,28 @@ public final class CommandCodec {
       kinds[kind.code()] = kind;
     }
     return kinds;
+  }
+
+  /** Returns the refusal of a command if a member cannot read its format version; or null. */
+  public static ApiError refusal(int version, ClusterState cluster) {
+    for (var member : cluster.members()) {
+      if (member.format() < version) {
+        return ApiError.failedPrecondition(
+            "member %016x (%s) runs a release without %s; upgrade it first"
+                .formatted(
+                    member.id(),
+                    member.name(),
+                    version == USERS ? "users and roles" : "cluster format 2"));
+      }
+    }
+    return null;
+  }
+
+  /** Returns the refusal of a node that reads entries up to a format version; or null. */
+  public static ApiError admission(int version, AuthState users, JournalState journal) {
+    if (users.used() && version < USERS) {
+      return ApiError.MEMBER_TOO_OLD;
+    }
+    return Journals.isOn(journal) && version < JOURNAL ? ApiError.FORMAT_TOO_NEW : null;
   }
 }

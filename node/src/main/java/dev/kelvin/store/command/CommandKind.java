@@ -34,7 +34,15 @@ public enum CommandKind {
    */
   MEMBER(16),
   /** kelvin.users.v1.AuthCommand. Needs format version 2. */
-  AUTH(17);
+  AUTH(17),
+  /** kelvin.care.v1.SwitchFormatRequest. This kind and those after it need format version 4. */
+  FORMAT(18),
+  /** kelvin.history.v1.Mark. */
+  MARK(19),
+  /** kelvin.history.v1.HoldRequest. */
+  HOLD(20),
+  /** kelvin.migration.v1.ReplayRequest. */
+  REPLAY(21);
 
   private final int code;
 

@@ -3,6 +3,8 @@ package dev.kelvin.store.command;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import dev.kelvin.proto.history.JournalRecord;
+import dev.kelvin.proto.migration.ReplayRequest;
 import dev.kelvin.store.model.UnknownFormatException;
 import java.util.List;
 
@@ -31,6 +33,9 @@ public final class GrowthCheck {
   public static boolean adds(Command command) throws InvalidProtocolBufferException {
     return switch (command.kind()) {
       case PUT, TIMED_PUT, LEASE_GRANT -> true;
+      case REPLAY ->
+          Payloads.parse(ReplayRequest.parser(), command.payload()).getRecordsList().stream()
+              .anyMatch(JournalRecord::hasEvent);
       case TXN -> adds(Payloads.parse(TxnRequest.parser(), command.payload()));
       case DELETE_RANGE,
           COMPACT,
@@ -39,7 +44,10 @@ public final class GrowthCheck {
           LEASE_EXPIRE,
           LEASE_CHECKPOINT,
           ALARM,
-          AUTH ->
+          AUTH,
+          FORMAT,
+          MARK,
+          HOLD ->
           false;
     };
   }

@@ -2,13 +2,15 @@ package dev.kelvin.store.etcd;
 
 import static dev.kelvin.store.etcd.Bolt.UNIT_BYTES;
 
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.MessageLite;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -22,18 +24,29 @@ final class BoltWriter {
 
   /** A row of a leaf, or the first key of a branch's child. */
   @SuppressWarnings("ArrayRecordComponent")
-  private record Element(byte[] key, byte[] value, long child) {
+  private record Element(byte[] key, int valueBytes, Value value, long child) {
     int bytes() {
-      return UNIT_BYTES + key.length + value.length;
+      return UNIT_BYTES + key.length + valueBytes;
     }
   }
 
-  private final FileChannel file;
+  private interface Value {
+    void writeTo(CodedOutputStream out) throws IOException;
+  }
+
+  private final @Nullable Queue<ByteBuffer> output;
   private final SortedMap<String, Tree> buckets = new TreeMap<>();
   private long pages = 2;
 
-  BoltWriter(FileChannel file) {
-    this.file = file;
+  /**
+   * Writes the pages after the two meta pages, in order. Without an output, it only counts them.
+   */
+  BoltWriter(@Nullable Queue<ByteBuffer> output) {
+    this.output = output;
+  }
+
+  long bytes() {
+    return pages * PAGE_BYTES;
   }
 
   /** Returns a bucket, which is created if necessary. */
@@ -41,12 +54,14 @@ final class BoltWriter {
     return buckets.computeIfAbsent(name, _ -> new Tree(Bolt.LEAF, 0));
   }
 
-  void finish() throws IOException {
+  /** Writes the last pages, and returns the meta pages. */
+  List<ByteBuffer> finish() throws IOException {
     var list = new Tree(Bolt.LEAF, Bolt.BUCKET);
     for (var bucket : buckets.entrySet()) {
       list.put(bucket.getKey(), buffer(UNIT_BYTES).putLong(bucket.getValue().finish()).array());
     }
     long root = list.finish();
+    var metas = new ArrayList<ByteBuffer>();
     for (int id = 0; id < 2; id++) {
       var meta =
           page(id, Bolt.META, 0, 1)
@@ -55,8 +70,9 @@ final class BoltWriter {
               .putInt(PAGE_BYTES)
               .putInt(0);
       meta.putLong(root).putLong(0).putLong(NO_FREELIST).putLong(pages).putLong(id);
-      write(meta.putLong(Bolt.checksum(meta)));
+      metas.add(meta.putLong(Bolt.checksum(meta)).clear());
     }
+    return metas;
   }
 
   private static ByteBuffer buffer(int bytes) {
@@ -69,12 +85,6 @@ final class BoltWriter {
         .putShort(kind)
         .putShort((short) elements)
         .putInt(length - 1);
-  }
-
-  private void write(ByteBuffer page) throws IOException {
-    for (page.clear(); page.hasRemaining(); ) {
-      file.write(page, page.getLong(0) * PAGE_BYTES + page.position());
-    }
   }
 
   /** The last page of one level of a tree, and the levels above it. */
@@ -92,7 +102,11 @@ final class BoltWriter {
 
     /** Adds a row behind all others. */
     void put(byte[] key, byte[] value) throws IOException {
-      add(new Element(key, value, 0));
+      add(new Element(key, value.length, out -> out.writeRawBytes(value), 0));
+    }
+
+    void put(byte[] key, MessageLite value) throws IOException {
+      add(new Element(key, value.getSerializedSize(), value::writeTo, 0));
     }
 
     void put(String key, byte[] value) throws IOException {
@@ -102,7 +116,7 @@ final class BoltWriter {
     private void add(Element element) throws IOException {
       // bbolt panics at a branch with one child, so the next page must begin with two.
       int carried = kind == Bolt.BRANCH ? 1 : 0;
-      if (pendingBytes + element.bytes() > PAGE_BYTES && elements.size() >= 2 + carried) {
+      if (pendingBytes + element.bytes() > PAGE_BYTES && elements.size() >= 1 + 2 * carried) {
         if (above == null) {
           above = new Tree(Bolt.BRANCH, 0);
         }
@@ -126,25 +140,31 @@ final class BoltWriter {
     private Element flush(List<Element> written) throws IOException {
       int bytes = written.stream().mapToInt(Element::bytes).sum();
       int length = Math.ceilDiv(UNIT_BYTES + bytes, PAGE_BYTES);
-      var page = page(pages, kind, written.size(), length);
-      int at = UNIT_BYTES * (1 + written.size());
-      for (var element : written) {
-        int offset = at - page.position();
-        if (kind == Bolt.LEAF) {
-          page.putInt(flags).putInt(offset).putInt(element.key.length).putInt(element.value.length);
-        } else {
-          page.putInt(offset).putInt(element.key.length).putLong(element.child);
-        }
-        page.put(at, element.key).put(at + element.key.length, element.value);
-        at += element.key.length + element.value.length;
+      if (output != null) {
+        output.add(fill(page(pages, kind, written.size(), length), written));
       }
-      write(page);
       var reference =
-          new Element(written.isEmpty() ? new byte[0] : written.getFirst().key, new byte[0], pages);
+          new Element(written.isEmpty() ? new byte[0] : written.getFirst().key, 0, _ -> {}, pages);
       pages += length;
       pendingBytes -= bytes;
       written.clear();
       return reference;
+    }
+
+    private ByteBuffer fill(ByteBuffer page, List<Element> written) throws IOException {
+      int at = UNIT_BYTES * (1 + written.size());
+      var out = CodedOutputStream.newInstance(page.slice(at, page.limit() - at));
+      for (var element : written) {
+        int offset = at + out.getTotalBytesWritten() - page.position();
+        if (kind == Bolt.LEAF) {
+          page.putInt(flags).putInt(offset).putInt(element.key.length).putInt(element.valueBytes);
+        } else {
+          page.putInt(offset).putInt(element.key.length).putLong(element.child);
+        }
+        out.writeRawBytes(element.key);
+        element.value.writeTo(out);
+      }
+      return page.clear();
     }
   }
 }

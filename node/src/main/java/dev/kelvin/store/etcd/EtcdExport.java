@@ -1,98 +1,213 @@
 package dev.kelvin.store.etcd;
 
 import com.google.common.primitives.Longs;
+import dev.kelvin.auth.AuthState;
+import dev.kelvin.proto.etcdfiles.Origin;
 import dev.kelvin.proto.etcdfiles.StoredLease;
 import dev.kelvin.proto.mvccpb.KeyValue;
-import dev.kelvin.store.model.StoreMeter;
+import dev.kelvin.store.model.SnapshotContent;
 import dev.kelvin.store.rocks.AuthRow;
 import dev.kelvin.store.rocks.Database;
 import dev.kelvin.store.rocks.GarbageCollector;
 import dev.kelvin.store.rocks.Meta;
 import dev.kelvin.store.rocks.RowFormat;
+import dev.kelvin.store.rocks.StoreException;
+import dev.kelvin.store.scan.RowIterator;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
+import java.util.Queue;
+import java.util.function.BooleanSupplier;
+import org.rocksdb.AbstractNativeReference;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.DBOptions;
 import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.Slice;
+import org.rocksdb.RocksIterator;
 
-/** Writes a database as a snapshot of etcd, with its history, leases and users. */
-public final class EtcdExport {
-  private static final int REMOVED_EVENTS = 10_000;
+/**
+ * Reads a checkpoint as a snapshot of etcd, with its history, leases and users. The first page
+ * names the last one, so a first pass counts the pages. Nothing is written to the disk.
+ */
+public final class EtcdExport implements SnapshotContent {
+  private static final int OPEN_FILES = 20;
+  private static final long READ_AHEAD_BYTES = 1 << 20;
 
-  private EtcdExport() {}
+  private final Deque<AbstractNativeReference> handles = new ArrayDeque<>();
+  private final Queue<ByteBuffer> pages = new ArrayDeque<>();
+  private final RocksIterator rows;
+  private final RocksIterator events;
+  private final Meta meta;
+  private final AuthState users;
+  private final boolean hasCompactedRows;
+  private final long bytes;
+  private final Pass output;
 
   /**
-   * Writes the file durably.
+   * Makes the first pass.
    *
-   * @param database a copy, because what is compacted is removed from it
-   * @param file exists, and is empty
+   * @throws IllegalStateException if it is cancelled meanwhile
    */
-  public static void write(Database database, Path file) throws IOException {
-    var meta = Meta.decode(database.get(Meta.ROW));
-    var collector = new GarbageCollector(database, REMOVED_EVENTS, new StoreMeter());
-    while (collector.done() < meta.compact()) {
-      collector.piece(meta.compact());
+  public EtcdExport(Path checkpoint, Origin origin, BooleanSupplier cancelled) throws IOException {
+    boolean open = false;
+    try {
+      var families = new ArrayList<ColumnFamilyHandle>();
+      var db =
+          own(
+              RocksDB.openReadOnly(
+                  own(new DBOptions().setMaxOpenFiles(OPEN_FILES)),
+                  checkpoint.toString(),
+                  Database.families(own(new ColumnFamilyOptions()), own(new ColumnFamilyOptions())),
+                  families));
+      rows = own(db.newIterator());
+      events =
+          own(
+              db.newIterator(
+                  families.getLast(),
+                  own(new ReadOptions().setFillCache(false).setReadaheadSize(READ_AHEAD_BYTES))));
+      meta = Meta.decode(db.get(Meta.ROW));
+      users = AuthRow.decode(db.get(AuthRow.KEY));
+      hasCompactedRows = GarbageCollector.done(db.get(GarbageCollector.ROW)) < meta.compact();
+      var counting = new Pass(new BoltWriter(null), origin);
+      while (counting.step()) {
+        if (cancelled.getAsBoolean()) {
+          throw new IllegalStateException("the store is closed");
+        }
+      }
+      pages.addAll(counting.bolt.finish());
+      bytes = counting.bolt.bytes();
+      output = new Pass(new BoltWriter(pages), origin);
+      open = true;
+    } catch (RocksDBException e) {
+      throw new StoreException(e);
+    } finally {
+      if (!open) {
+        close();
+      }
     }
-    try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      var bolt = new BoltWriter(channel);
-      List.of("alarm", "cluster", "members", "members_removed", EtcdFile.META)
+  }
+
+  private <H extends AbstractNativeReference> H own(H handle) {
+    handles.push(handle);
+    return handle;
+  }
+
+  @Override
+  public long bytes() {
+    return bytes;
+  }
+
+  @Override
+  public ByteBuffer next() throws IOException {
+    while (pages.isEmpty()) {
+      if (!output.step()) {
+        output.bolt.finish();
+      }
+    }
+    return pages.remove();
+  }
+
+  @Override
+  public void close() {
+    handles.forEach(AbstractNativeReference::close);
+  }
+
+  /** Whether an event only waits for the {@link GarbageCollector}. */
+  private boolean isCompacted(RowFormat.Event event) {
+    var version = event.version();
+    if (!hasCompactedRows || version.mod() > meta.compact()) {
+      return false;
+    }
+    if (version.deleted()) {
+      return version.mod() < meta.compact();
+    }
+    var prefix = RowFormat.historyPrefix(event.key());
+    rows.seekForPrev(RowFormat.history(prefix, meta.compact(), -1));
+    RowIterator.check(rows);
+    return !rows.isValid()
+        || !Arrays.equals(rows.key(), RowFormat.history(prefix, version.mod(), version.sub()));
+  }
+
+  private final class Pass {
+    private final BoltWriter bolt;
+    private final BoltWriter.Tree keys;
+    private boolean hasLeases = true;
+    private long lastRevision = 1;
+
+    Pass(BoltWriter bolt, Origin origin) throws IOException {
+      this.bolt = bolt;
+      keys = bolt.bucket(EtcdFile.KEYS);
+      List.of(
+              EtcdFile.ALARMS,
+              "cluster",
+              "members",
+              "members_removed",
+              EtcdFile.META,
+              EtcdFile.LEASES)
           .forEach(bolt::bucket);
       if (meta.compact() > 0) {
         for (var name : EtcdFile.COMPACTIONS) {
           bolt.bucket(EtcdFile.META).put(name, new RevisionKey(meta.compact(), 0, false).encode());
         }
       }
-      EtcdUsers.write(AuthRow.decode(database.get(AuthRow.KEY)), bolt);
-      leases(database, bolt.bucket(EtcdFile.LEASES));
-      changes(database, meta.revision(), bolt.bucket(EtcdFile.KEYS));
-      bolt.finish();
-    } catch (RocksDBException e) {
-      throw Database.failure(e);
+      bolt.bucket(EtcdFile.ORIGIN).put(EtcdFile.ORIGIN, origin.toByteArray());
+      EtcdUsers.write(users, bolt);
+      rows.seek(RowFormat.lease(0));
+      events.seekToFirst();
     }
-    EtcdFile.seal(file);
-  }
 
-  private static void leases(Database database, BoltWriter.Tree bucket)
-      throws IOException, RocksDBException {
-    try (var rows = database.db().newIterator()) {
-      for (rows.seek(RowFormat.lease(0));
-          rows.isValid() && rows.key()[0] == RowFormat.LEASE;
-          rows.next()) {
-        var lease = RowFormat.lease(rows.key(), rows.value());
-        bucket.put(
-            Longs.toByteArray(lease.id()),
-            StoredLease.newBuilder().setId(lease.id()).setTtl(lease.ttl()).build().toByteArray());
+    /** Adds the next lease or event. Returns false after the last one. */
+    boolean step() throws IOException {
+      hasLeases = hasLeases && addLease();
+      return hasLeases || addEvent();
+    }
+
+    private boolean addLease() throws IOException {
+      if (!rows.isValid() || rows.key()[0] != RowFormat.LEASE) {
+        RowIterator.check(rows);
+        return false;
       }
-      rows.status();
+      var lease = RowFormat.lease(rows.key(), rows.value());
+      bolt.bucket(EtcdFile.LEASES)
+          .put(
+              Longs.toByteArray(lease.id()),
+              StoredLease.newBuilder()
+                  .setId(lease.id())
+                  .setTtl(lease.ttl())
+                  .setOwn(lease.own())
+                  .build());
+      rows.next();
+      return true;
     }
-  }
 
-  private static void changes(Database database, long revision, BoltWriter.Tree bucket)
-      throws IOException, RocksDBException {
-    long lastRevision = 1;
-    try (var end = new Slice(RowFormat.event(revision + 1, 0));
-        var options = new ReadOptions().setIterateUpperBound(end).setFillCache(false);
-        var rows = database.db().newIterator(database.events(), options)) {
-      for (rows.seekToFirst(); rows.isValid(); rows.next()) {
-        var event = RowFormat.event(rows.key(), rows.value());
+    private boolean addEvent() throws IOException {
+      if (!events.isValid()) {
+        RowIterator.check(events);
+        if (lastRevision < meta.revision()) {
+          // etcdutl takes the last row for the current revision.
+          keys.put(new RevisionKey(meta.revision(), 0, false).encode(), new byte[0]);
+        }
+        return false;
+      }
+      var event = RowFormat.event(events.key(), events.value());
+      if (!isCompacted(event)) {
         var version = event.version();
-        var kv =
+        keys.put(
+            new RevisionKey(version.mod(), version.sub(), version.deleted()).encode(),
             version.deleted()
                 ? KeyValue.newBuilder().setKey(event.key()).build()
-                : version.toKeyValue(event.key());
-        bucket.put(
-            new RevisionKey(version.mod(), version.sub(), version.deleted()).encode(),
-            kv.toByteArray());
+                : version.toKeyValue(event.key()));
         lastRevision = version.mod();
       }
-      rows.status();
-    }
-    if (lastRevision < revision) {
-      // etcdutl takes the last row for the current revision.
-      bucket.put(new RevisionKey(revision, 0, false).encode(), new byte[0]);
+      events.next();
+      return true;
     }
   }
 }

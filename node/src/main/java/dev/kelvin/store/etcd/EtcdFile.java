@@ -2,7 +2,16 @@ package dev.kelvin.store.etcd;
 
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.kelvin.auth.AuthState;
+import dev.kelvin.proto.etcdfiles.Origin;
+import dev.kelvin.proto.etcdfiles.StoredLease;
+import dev.kelvin.proto.etcdserverpb.AlarmMember;
 import dev.kelvin.proto.mvccpb.KeyValue;
+import dev.kelvin.store.command.Payloads;
+import dev.kelvin.store.model.Version;
 import io.netty.util.collection.LongObjectHashMap;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -14,9 +23,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /** A snapshot of etcd, or the database in its data directory. Confined to one thread. */
@@ -27,6 +40,8 @@ public final class EtcdFile implements AutoCloseable {
   static final String KEYS = "key";
   static final String LEASES = "lease";
   static final String META = "meta";
+  static final String ALARMS = "alarm";
+  static final String ORIGIN = "kelvin";
   static final String AUTH = "auth";
   static final String USERS = "authUsers";
   static final String ROLES = "authRoles";
@@ -141,6 +156,64 @@ public final class EtcdFile implements AutoCloseable {
     }
   }
 
+  /** Returns what Kelvin has noted; empty if etcd has written the file, or has changed it since. */
+  public Optional<Origin> origin() throws IOException {
+    var row = value(ORIGIN, ORIGIN);
+    return row.length == 0 || value(META, "consistent_index").length > 0
+        ? Optional.empty()
+        : Optional.of(Origin.parseFrom(row));
+  }
+
+  public AuthState users() throws IOException {
+    return EtcdUsers.read(this);
+  }
+
+  public void leases(Consumer<StoredLease> visitor) throws IOException {
+    bolt.scan(LEASES, (_, value) -> visitor.accept(StoredLease.parseFrom(value)));
+  }
+
+  public List<AlarmMember> alarms() throws IOException {
+    var alarms = new ArrayList<AlarmMember>();
+    bolt.scan(ALARMS, (key, _) -> alarms.add(AlarmMember.parseFrom(key)));
+    return alarms;
+  }
+
+  /**
+   * Visits the versions of all keys in the order of their revisions. Returns the current revision.
+   */
+  public long versions(BiConsumer<ByteString, Version> visitor) throws IOException {
+    var last = new AtomicLong(1);
+    bolt.scan(
+        KEYS,
+        (row, value) -> {
+          var position = RevisionKey.decode(row);
+          last.set(position.revision());
+          // --bump-revision leaves a revision without a change.
+          if (value.length > 0) {
+            var kv = Payloads.parse(KeyValue.parser(), UnsafeByteOperations.unsafeWrap(value));
+            visitor.accept(kv.getKey(), version(position, kv));
+          }
+        });
+    return Math.max(last.get(), compactRevision());
+  }
+
+  private static Version version(RevisionKey at, KeyValue kv)
+      throws InvalidProtocolBufferException {
+    if (kv.getKey().isEmpty()
+        || (!at.deletion() && (kv.getModRevision() != at.revision() || kv.getVersion() < 1))) {
+      throw new InvalidProtocolBufferException("it is no change of revision " + at.revision());
+    }
+    return at.deletion()
+        ? Version.tombstone(at.revision(), at.sub())
+        : new Version(
+            at.revision(),
+            at.sub(),
+            kv.getCreateRevision(),
+            kv.getVersion(),
+            kv.getLease(),
+            kv.getValue());
+  }
+
   /** Returns an empty value if there is no such row. */
   byte[] value(String bucket, String name) throws IOException {
     var found = new ByteArrayOutputStream();
@@ -162,7 +235,7 @@ public final class EtcdFile implements AutoCloseable {
   /**
    * Returns the revision of the last compaction, also of an unfinished one; -1 before the first.
    */
-  long compactRevision() throws IOException {
+  public long compactRevision() throws IOException {
     var last = new AtomicLong(-1);
     bolt.scan(
         META,

@@ -1,12 +1,9 @@
 package dev.kelvin.store.etcd;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
 import dev.kelvin.proto.etcdfiles.StoredLease;
-import dev.kelvin.proto.mvccpb.KeyValue;
-import dev.kelvin.store.command.Payloads;
 import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Lease;
 import dev.kelvin.store.model.Position;
 import dev.kelvin.store.model.Version;
@@ -43,7 +40,6 @@ public final class EtcdImport {
   /** The newest versions in the batch, which the database does not show yet. */
   private final Map<ByteString, Version> unwritten = new HashMap<>();
 
-  private long revision = 1;
   private long keys;
   private long leases;
   private long orphans;
@@ -66,24 +62,26 @@ public final class EtcdImport {
   }
 
   private Result load(long maxLeases) throws IOException {
-    var users = EtcdUsers.read(file);
+    var users = file.users();
     long compact = file.compactRevision();
-    file.bolt.scan(EtcdFile.LEASES, (_, value) -> lease(StoredLease.parseFrom(value)));
+    boolean ofKelvin = file.origin().isPresent();
+    file.leases(lease -> lease(lease, ofKelvin));
     if (leases > maxLeases) {
       throw new UnusableFileException(
           file.path,
           "has %d leases, and this node has room for %d: give all members more memory (--memory)"
               .formatted(leases, maxLeases));
     }
-    file.bolt.scan(EtcdFile.KEYS, this::change);
+    long revision = file.versions(this::change);
     var meta =
         new Meta(
             Position.START,
-            Math.max(revision, compact),
+            revision,
             compact,
             ClusterState.EMPTY,
             true,
-            users.used());
+            users.used(),
+            Journals.NONE);
     batch.put(Meta.ROW, meta.encode());
     if (users.used()) {
       batch.put(AuthRow.KEY, users.encode());
@@ -93,43 +91,24 @@ public final class EtcdImport {
     return new Result(meta, keys, leases);
   }
 
-  private void lease(StoredLease lease) {
+  private void lease(StoredLease lease, boolean ofKelvin) {
     leases++;
     batch.put(
         RowFormat.lease(lease.getId()),
-        RowFormat.leaseValue(new Lease(lease.getId(), lease.getTtl(), 0)));
+        RowFormat.leaseValue(
+            new Lease(lease.getId(), lease.getTtl(), 0, ofKelvin && lease.getOwn())));
     write(BATCH_BYTES);
   }
 
-  private void change(byte[] row, byte[] value) throws InvalidProtocolBufferException {
-    var position = RevisionKey.decode(row);
-    revision = position.revision();
-    if (value.length == 0) {
-      // --bump-revision leaves a revision without a change.
-      return;
-    }
-    var kv = Payloads.parse(KeyValue.parser(), UnsafeByteOperations.unsafeWrap(value));
-    if (kv.getKey().isEmpty()
-        || (!position.deletion() && (kv.getModRevision() != revision || kv.getVersion() < 1))) {
-      throw new InvalidProtocolBufferException("it is no change of revision " + revision);
-    }
-    var version =
-        position.deletion()
-            ? Version.tombstone(revision, position.sub())
-            : new Version(
-                revision,
-                position.sub(),
-                kv.getCreateRevision(),
-                kv.getVersion(),
-                kv.getLease(),
-                kv.getValue());
-    put(kv.getKey(), version, version.version() == 1 ? null : newest(kv.getKey()));
-    if ((readBytes + value.length) / PROGRESS_BYTES > readBytes / PROGRESS_BYTES) {
+  private void change(ByteString key, Version version) {
+    put(key, version, version.version() == 1 ? null : newest(key));
+    long before = readBytes;
+    readBytes += key.size() + version.valueBytes();
+    if (readBytes / PROGRESS_BYTES > before / PROGRESS_BYTES) {
       LOG.infof(
           "importing: %d of at most %d MiB, revision %d",
-          (readBytes + value.length) >> 20, file.bolt.bytes() >> 20, revision);
+          readBytes >> 20, file.bolt.bytes() >> 20, version.mod());
     }
-    readBytes += value.length;
   }
 
   private void put(ByteString key, Version version, @Nullable Version previous) {

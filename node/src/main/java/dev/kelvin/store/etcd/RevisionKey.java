@@ -1,21 +1,19 @@
 package dev.kelvin.store.etcd;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.kelvin.store.command.ReplayChecks;
 import java.nio.ByteBuffer;
 
 /** The key of a change in etcd's bucket {@code key}. Compactions are noted in the same form. */
 record RevisionKey(long revision, int sub, boolean deletion) {
   private static final int BYTES = 17;
 
-  /** Leaves room for any bump, and for all revisions that can follow. */
-  private static final long MAX_REVISION = 1L << 62;
-
   static RevisionKey decode(byte[] bytes) throws InvalidProtocolBufferException {
     var key = ByteBuffer.wrap(bytes);
     boolean deletion = bytes.length == BYTES + 1 && bytes[BYTES] == 't';
     if ((bytes.length != BYTES && !deletion)
         || bytes[Long.BYTES] != '_'
-        || Long.compareUnsigned(key.getLong(0), MAX_REVISION) > 0
+        || Long.compareUnsigned(key.getLong(0), ReplayChecks.MAX_REVISION) > 0
         || Long.compareUnsigned(key.getLong(9), Integer.MAX_VALUE) >= 0) {
       throw new InvalidProtocolBufferException("it has no valid revision");
     }

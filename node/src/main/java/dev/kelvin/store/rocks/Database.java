@@ -106,14 +106,7 @@ public class Database {
     moving = new CompactionOptionsUniversal().setAllowTrivialMove(true);
     eventOptions.setCompactionOptionsUniversal(moving);
     try {
-      db =
-          RocksDB.open(
-              options,
-              path,
-              List.of(
-                  new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, rowOptions),
-                  new ColumnFamilyDescriptor(EVENTS, eventOptions)),
-              families);
+      db = RocksDB.open(options, path, families(rowOptions, eventOptions), families);
     } catch (RocksDBException e) {
       closeCompanions();
       throw e;
@@ -168,6 +161,13 @@ public class Database {
   public static Database open(Env env, String path, StoreConfig config, boolean create)
       throws RocksDBException {
     return new Database(env, path, config, create);
+  }
+
+  public static List<ColumnFamilyDescriptor> families(
+      ColumnFamilyOptions rows, ColumnFamilyOptions events) {
+    return List.of(
+        new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, rows),
+        new ColumnFamilyDescriptor(EVENTS, events));
   }
 
   public String path() {

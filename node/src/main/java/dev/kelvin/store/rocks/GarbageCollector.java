@@ -19,7 +19,7 @@ import org.rocksdb.Slice;
  * #piece}.
  */
 public final class GarbageCollector {
-  private static final byte[] ROW = RowFormat.meta("physical");
+  public static final byte[] ROW = RowFormat.meta("physical");
 
   /** A piece ends when its removals have this size. Each removal contains the whole key. */
   private static final int PIECE_BYTES = 1 << 20;
@@ -59,6 +59,16 @@ public final class GarbageCollector {
     }
   }
 
+  /** Returns the revision up to which everything is removed, according to the {@link #ROW}. */
+  public static long done(byte[] row) {
+    return row == null ? 0 : ByteBuffer.wrap(row).getLong();
+  }
+
+  /** Returns the revision after which no event is removed yet, according to the {@link #ROW}. */
+  public static long begun(byte[] row) {
+    return row == null ? 0 : ByteBuffer.wrap(row).getLong(Long.BYTES);
+  }
+
   public long done() {
     return done;
   }
@@ -92,6 +102,7 @@ public final class GarbageCollector {
       }
       iterator.status();
       finished = !iterator.isValid();
+      removeTimes(batch, finished ? target : mod);
       long reached = finished ? target : done;
       batch.put(
           ROW,
@@ -114,6 +125,17 @@ public final class GarbageCollector {
     }
     if (finished) {
       done = target;
+    }
+  }
+
+  private void removeTimes(RowBatch batch, long beforeRevision) throws RocksDBException {
+    try (var end = new Slice(RowFormat.numbered(RowFormat.TIME, beforeRevision));
+        var options = new ReadOptions().setIterateUpperBound(end).setFillCache(false);
+        var times = database.db().newIterator(options)) {
+      for (times.seek(RowFormat.numbered(RowFormat.TIME, nextMod)); times.isValid(); times.next()) {
+        batch.delete(times.key());
+      }
+      times.status();
     }
   }
 

@@ -1,7 +1,12 @@
 package dev.kelvin.store.rocks;
 
+import dev.kelvin.proto.history.HistoryStatus;
+import dev.kelvin.proto.history.Mark;
+import dev.kelvin.proto.journal.JournalState;
 import dev.kelvin.store.command.MemberBytes;
 import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.JournalPositions;
+import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Position;
 import dev.kelvin.store.model.UnknownFormatException;
 import java.io.ByteArrayInputStream;
@@ -20,6 +25,7 @@ import java.io.UncheckedIOException;
  * @param indexed whether the rows of newest versions and of leases' keys include the current
  *     revision; until they do, readers must use the history
  * @param users whether the cluster has ever had users or roles
+ * @param journal what cluster format 2 adds
  */
 public record Meta(
     Position applied,
@@ -27,7 +33,8 @@ public record Meta(
     long compact,
     ClusterState cluster,
     boolean indexed,
-    boolean users) {
+    boolean users,
+    JournalState journal) {
   public static final byte[] ROW = RowFormat.meta("state");
   static final Meta START = new Meta(Position.START, 1, -1, ClusterState.EMPTY);
 
@@ -46,20 +53,41 @@ public record Meta(
    */
   private static final int USERS = 2;
 
+  /** Added to the format if the state of the journal ends the row. */
+  private static final int JOURNAL = 4;
+
   /** The newest format that this build reads. */
-  static final int NEWEST = UNINDEXED + USERS;
+  static final int NEWEST = UNINDEXED + USERS + JOURNAL;
 
   public Meta(Position applied, long revision, long compact, ClusterState cluster) {
-    this(applied, revision, compact, cluster, true, false);
+    this(applied, revision, compact, cluster, true, false, Journals.NONE);
   }
 
   public Meta withIndexed(boolean now) {
-    return new Meta(applied, revision, compact, cluster, now, users);
+    return new Meta(applied, revision, compact, cluster, now, users, journal);
+  }
+
+  public Meta withJournal(JournalState state) {
+    return new Meta(applied, revision, compact, cluster, indexed, users, state);
+  }
+
+  /** The result has no time. */
+  public HistoryStatus status() {
+    return HistoryStatus.newBuilder()
+        .setClusterId(cluster.id())
+        .addAllAncestors(cluster.ancestors())
+        .setClusterFormat(Journals.clusterFormat(journal))
+        .setNow(
+            Mark.newBuilder().setPosition(JournalPositions.of(revision, journal.getSequence(), 0)))
+        .setCompactRevision(Math.max(0, compact))
+        .build();
   }
 
   /** Returns the format of the row, which is also that of the whole store. */
   public int format() {
-    return (indexed ? PLAIN : UNINDEXED) + (users ? USERS : 0);
+    return (indexed ? PLAIN : UNINDEXED)
+        + (users ? USERS : 0)
+        + (Journals.isOn(journal) ? JOURNAL : 0);
   }
 
   /**
@@ -82,6 +110,7 @@ public record Meta(
       out.writeLong(revision);
       out.writeLong(compact);
       MemberBytes.write(out, cluster);
+      out.write(journal.toByteArray());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -99,6 +128,8 @@ public record Meta(
     try (var in = new DataInputStream(new ByteArrayInputStream(row))) {
       int format = in.readInt();
       check(format);
+      boolean journal = format > JOURNAL;
+      format -= journal ? JOURNAL : 0;
       boolean users = format > USERS;
       return new Meta(
           new Position(in.readLong(), in.readLong()),
@@ -106,7 +137,8 @@ public record Meta(
           in.readLong(),
           MemberBytes.readCluster(in),
           format - (users ? USERS : 0) == PLAIN,
-          users);
+          users,
+          journal ? JournalState.parseFrom(in.readAllBytes()) : Journals.NONE);
     } catch (IOException e) {
       throw new UnknownFormatException("the store's state row is damaged");
     }

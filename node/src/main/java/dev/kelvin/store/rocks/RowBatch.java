@@ -80,6 +80,11 @@ public final class RowBatch {
     table(first).begin(RANGE_DELETION, first.length + end.length).string(first).string(end);
   }
 
+  /** Deletes the rows of a table whose keys are numbers. */
+  public void deleteAll(byte table) {
+    delete(RowFormat.numbered(table, 0), RowFormat.numbered(table, -1));
+  }
+
   /** The value of the row is {@code head}, followed by {@code value}. */
   void putEvent(byte[] key, byte[] head, ByteString value) {
     if (value.size() < LONG_VALUE_BYTES) {

@@ -22,6 +22,9 @@ public final class RowFormat {
   static final byte META = 'm';
   public static final byte LEASE = 'l';
   public static final byte ATTACHED = 'a';
+  public static final byte JOURNAL = 'j';
+  public static final byte TIME = 't';
+  public static final byte STAGED = 's';
 
   /** Value of a row whose key contains everything. */
   public static final byte[] NOTHING = {};
@@ -79,11 +82,16 @@ public final class RowFormat {
     return Arrays.compareUnsigned(row, other) < 0;
   }
 
-  public static byte[] lease(long id) {
+  /** Returns the key of a row in a table whose keys are numbers. */
+  public static byte[] numbered(byte table, long number) {
     var row = new byte[9];
-    row[0] = LEASE;
-    LONG.set(row, 1, id);
+    row[0] = table;
+    LONG.set(row, 1, number);
     return row;
+  }
+
+  public static byte[] lease(long id) {
+    return numbered(LEASE, id);
   }
 
   public static byte[] leaseValue(Lease lease) {

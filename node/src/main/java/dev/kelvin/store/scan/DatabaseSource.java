@@ -268,6 +268,13 @@ public final class DatabaseSource implements Source, AutoCloseable {
     if (from < compacted) {
       return new ChangesRead(compacted, from - 1, meta.revision());
     }
+    return new ChangesRead(compacted, events(from, sub, visitor), meta.revision());
+  }
+
+  /**
+   * Visits events, also compacted ones. Returns the last revision whose events were all visited.
+   */
+  long events(long from, int sub, Predicate<Change> visitor) {
     // A large command is written in parts. Its events can exist before their revision is the
     // current one.
     try (var bound = new Slice(RowFormat.event(meta.revision() + 1, 0));
@@ -277,12 +284,12 @@ public final class DatabaseSource implements Source, AutoCloseable {
       for (; iterator.isValid(); iterator.next()) {
         var change = RowFormat.change(RowFormat.event(iterator.key(), iterator.value()));
         if (!visitor.test(change)) {
-          return new ChangesRead(compacted, change.revision() - 1, meta.revision());
+          return change.revision() - 1;
         }
       }
       RowIterator.check(iterator);
     }
-    return new ChangesRead(compacted, meta.revision(), meta.revision());
+    return meta.revision();
   }
 
   @Override

@@ -82,7 +82,7 @@ public final class RangeCount {
       var order = ByteString.unsignedLexicographicalComparator();
       var key = change.kv().getKey();
       if (order.compare(key, from) >= 0 && (end == null || order.compare(key, end) < 0)) {
-        keys += change.deletion() ? -1 : change.previousMod() == 0 ? 1 : 0;
+        keys += (change.deletion() ? 0 : 1) - (change.previousMod() == 0 ? 0 : 1);
       }
       return true;
     }

@@ -4,11 +4,11 @@ package dev.kelvin.store.snapshot;
 public final class BadSnapshotFileException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  BadSnapshotFileException(String message) {
+  public BadSnapshotFileException(String message) {
     super(message);
   }
 
-  BadSnapshotFileException(String message, Throwable cause) {
+  public BadSnapshotFileException(String message, Throwable cause) {
     super(message, cause);
   }
 }

@@ -4,6 +4,7 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import dev.kelvin.error.FileErrors;
 import dev.kelvin.memory.Pool;
+import dev.kelvin.proto.etcdfiles.Origin;
 import dev.kelvin.store.etcd.EtcdExport;
 import dev.kelvin.store.etcd.EtcdFile;
 import dev.kelvin.store.etcd.EtcdImport;
@@ -14,10 +15,12 @@ import dev.kelvin.store.rocks.Database;
 import dev.kelvin.store.rocks.StoreConfig;
 import dev.kelvin.store.rocks.StoreException;
 import dev.kelvin.store.scan.CachedDatabase;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.rocksdb.Env;
 import org.rocksdb.RocksDB;
@@ -29,7 +32,6 @@ import org.rocksdb.RocksDBException;
  */
 @NullMarked
 public final class EtcdSnapshots {
-  private static final long CACHE_BYTES = 16 << 20;
 
   private EtcdSnapshots() {}
 
@@ -50,7 +52,7 @@ public final class EtcdSnapshots {
           summary.hash(), summary.header().revision(), summary.header().keys(), summary.size(), "");
     }
     try (var file = EtcdFile.open(path)) {
-      if (file.hasDigest()) {
+      if (file.hasDigest() || file.origin().isPresent()) {
         file.verify();
       }
       return file.status();
@@ -107,7 +109,7 @@ public final class EtcdSnapshots {
       } finally {
         MoreFiles.deleteRecursively(work, RecursiveDeleteOption.ALLOW_INSECURE);
       }
-    } catch (RocksDBException | StoreException | NoSpaceException e) {
+    } catch (StoreException | NoSpaceException e) {
       throw new BadSnapshotFileException(
           "cannot convert %s: %s".formatted(from, e.getMessage()), e);
     } catch (IOException e) {
@@ -115,20 +117,28 @@ public final class EtcdSnapshots {
     }
   }
 
-  private static Path export(Path from, Path work) throws IOException, RocksDBException {
+  private static Path export(Path from, Path work) throws IOException {
     var store = work.resolve("store");
-    SnapshotFile.extract(from, store);
-    RocksDB.loadLibrary();
-    var database =
-        Database.open(
-            Env.getDefault(), store.toString(), StoreConfig.sized(CACHE_BYTES, CACHE_BYTES), false);
-    try {
-      // Only its owner can read such a file.
-      var file = Files.createTempFile(work, "etcd", ".db");
-      EtcdExport.write(database, file);
-      return file;
-    } finally {
-      database.retire();
+    var header = SnapshotFile.extract(from, store).header();
+    var status = Checkpoints.read(Env.getDefault(), store.toString()).status();
+    // Only its owner can read such a file.
+    var file = Files.createTempFile(work, "etcd", ".db");
+    try (var export =
+            new SnapshotExport(
+                header, status, new EtcdExport(store, header.origin(), () -> false), _ -> {});
+        var out = new FileOutputStream(file.toFile())) {
+      export.writeTo(out);
+      out.getFD().sync();
+    }
+    return file;
+  }
+
+  /** Returns what Kelvin has noted in a file of etcd's format. */
+  public static Optional<Origin> origin(Path path) {
+    try (var file = EtcdFile.open(path)) {
+      return file.origin();
+    } catch (IOException e) {
+      throw failure(path, e);
     }
   }
 

@@ -1,12 +1,18 @@
 package dev.kelvin.store.snapshot;
 
+import dev.kelvin.store.etcd.EtcdExport;
+import dev.kelvin.store.model.SnapshotContent;
 import dev.kelvin.store.model.StateMachine;
+import dev.kelvin.store.rocks.StoreException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.rocksdb.Env;
 
 /** The copies of a store that clients are saving as snapshot files. */
 public final class Exports implements AutoCloseable {
@@ -25,7 +31,7 @@ public final class Exports implements AutoCloseable {
   }
 
   /** See {@link dev.kelvin.store.Reader#export}. */
-  public SnapshotExport create(long savedAt, String writer) {
+  public SnapshotExport create(SnapshotExport.Format format, long savedAt, String writer) {
     copying.readLock().lock();
     try {
       if (closed) {
@@ -35,8 +41,16 @@ public final class Exports implements AutoCloseable {
       try {
         var path = Path.of(snapshot.path());
         var header = SnapshotHeaders.of(path, savedAt, writer, () -> closed);
+        var status = Checkpoints.read(Env.getDefault(), snapshot.path()).status();
         var export =
-            new SnapshotExport(header, path, check, open::remove, () -> store.discard(snapshot));
+            new SnapshotExport(
+                header,
+                status,
+                content(format, header, path),
+                closing -> {
+                  open.remove(closing);
+                  store.discard(snapshot);
+                });
         open.add(export);
         return export;
       } catch (RuntimeException e) {
@@ -45,6 +59,21 @@ public final class Exports implements AutoCloseable {
       }
     } finally {
       copying.readLock().unlock();
+    }
+  }
+
+  private SnapshotContent content(SnapshotExport.Format format, SnapshotHeader header, Path path) {
+    if (format == SnapshotExport.Format.NATIVE) {
+      return new NativeExport(header, path, check);
+    }
+    try {
+      return new EtcdExport(path, header.origin(), () -> closed);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (StoreException e) {
+      // This names the damaged file where it stays.
+      header.files().forEach(file -> check.verify(path.resolve(file.name())));
+      throw e;
     }
   }
 

@@ -1,7 +1,9 @@
 package dev.kelvin.store.snapshot;
 
 import dev.kelvin.auth.RootPassword;
+import dev.kelvin.proto.journal.JournalState;
 import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Lease;
 import dev.kelvin.store.model.MemberChange;
 import dev.kelvin.store.model.Members;
@@ -60,6 +62,7 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
    *
    * @param first creates the cluster with its first member
    * @param rootHash if present, the cluster begins locked, with this password for root
+   * @param clusterFormat 0 for that of the old cluster, or the newest for a file in etcd's format
    * @throws BadSnapshotFileException when the file is damaged or incomplete; the live database is
    *     unchanged
    * @throws NoSpaceException when the disk is full; the live database is unchanged
@@ -68,14 +71,12 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
       FileStoreDirectory directory,
       StoreConfig config,
       MemberChange.Found first,
-      Optional<String> rootHash) {
+      Optional<String> rootHash,
+      int clusterFormat) {
     var path = directory.fresh();
     try {
-      var header =
-          EtcdSnapshots.is(file)
-              ? EtcdSnapshots.extract(file, path, config)
-              : SnapshotFile.extract(file, Path.of(path)).header();
-      prepare(directory, path, config, header, first, rootHash);
+      var header = extract(file, path, config);
+      prepare(directory, path, config, header, first, rootHash, clusterFormat);
       var old = directory.live();
       directory.adopt(path);
       directory.discard(old);
@@ -86,13 +87,21 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
     }
   }
 
+  /** Makes a database of a snapshot file in either format. */
+  public static SnapshotHeader extract(Path file, String directory, StoreConfig config) {
+    return EtcdSnapshots.is(file)
+        ? EtcdSnapshots.extract(file, directory, config)
+        : SnapshotFile.extract(file, Path.of(directory)).header();
+  }
+
   private void prepare(
       FileStoreDirectory directory,
       String path,
       StoreConfig config,
       SnapshotHeader header,
       MemberChange.Found first,
-      Optional<String> rootHash) {
+      Optional<String> rootHash,
+      int clusterFormat) {
     CachedDatabase database;
     try {
       database = new CachedDatabase(directory.env(), path, config, false);
@@ -123,7 +132,14 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
         var users = RootPassword.apply(AuthRow.decode(database.get(AuthRow.KEY)), rootHash.get());
         batch.put(AuthRow.KEY, users.encode());
       }
-      batch.put(Meta.ROW, founded(meta, first, meta.users() || rootHash.isPresent()).encode());
+      batch.put(
+          Meta.ROW,
+          founded(
+                  meta,
+                  first,
+                  meta.users() || rootHash.isPresent(),
+                  journal(meta, clusterFormat, batch))
+              .encode());
       database.write(batch);
       database.flush();
     } catch (RocksDBException e) {
@@ -142,7 +158,7 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
             file + " is damaged: its database cannot be opened: " + e.getMessage(), e);
   }
 
-  private Meta founded(Meta meta, MemberChange.Found first, boolean users) {
+  private Meta founded(Meta meta, MemberChange.Found first, boolean users, JournalState journal) {
     var bumped = RevisionBump.bumped(meta, bump);
     return new Meta(
         FOUNDED,
@@ -150,6 +166,30 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
         bumped.compact(),
         Members.apply(ClusterState.EMPTY, first).cluster(),
         true,
-        users);
+        users,
+        journal);
+  }
+
+  /** Of the old cluster's journal, only the times of its revisions stay. */
+  private static JournalState journal(Meta meta, int clusterFormat, RowBatch batch) {
+    var old = meta.journal();
+    if (Journals.isOn(old)) {
+      batch.deleteAll(RowFormat.JOURNAL);
+      batch.deleteAll(RowFormat.STAGED);
+    }
+    boolean wasOld = meta.cluster().id() != 0 && !Journals.isOn(old);
+    if (clusterFormat == 1 || (clusterFormat == 0 && wasOld)) {
+      batch.deleteAll(RowFormat.TIME);
+      return Journals.NONE;
+    }
+    var journal =
+        JournalState.newBuilder()
+            .setClusterFormat(Journals.FORMAT)
+            .setFirstRevision(old.hasLastMark() ? old.getFirstRevision() : meta.revision());
+    journal
+        .getLastMarkBuilder()
+        .getPositionBuilder()
+        .setRevision(old.getLastMark().getPosition().getRevision());
+    return journal.build();
   }
 }

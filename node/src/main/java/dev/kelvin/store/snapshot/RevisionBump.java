@@ -1,12 +1,9 @@
 package dev.kelvin.store.snapshot;
 
-import dev.kelvin.store.rocks.Database;
+import dev.kelvin.store.rocks.ClosedStore;
 import dev.kelvin.store.rocks.Meta;
-import dev.kelvin.store.rocks.RowBatch;
 import dev.kelvin.store.rocks.StoreConfig;
 import dev.kelvin.store.rocks.StoreDirectory;
-import dev.kelvin.store.rocks.StoreException;
-import org.rocksdb.RocksDBException;
 
 /**
  * Skips revisions that a lost cluster may have used, and marks all up to there as compacted. Its
@@ -28,20 +25,7 @@ public final class RevisionBump {
 
   /** Changes a store that was closed without an error. The change is durable. */
   public static void apply(StoreDirectory directory, StoreConfig config, long revisions) {
-    Database database;
-    try {
-      database = Database.open(directory.env(), directory.live(), config, false);
-    } catch (RocksDBException e) {
-      throw StoreException.opening(e);
-    }
-    try {
-      var batch = new RowBatch(database.events());
-      batch.put(Meta.ROW, bumped(Meta.decode(database.get(Meta.ROW)), revisions).encode());
-      database.write(batch);
-      database.flush();
-    } finally {
-      database.retire();
-    }
+    ClosedStore.change(directory, config, (meta, _) -> bumped(meta, revisions));
   }
 
   static Meta bumped(Meta meta, long revisions) {
@@ -50,6 +34,12 @@ public final class RevisionBump {
     }
     long revision = meta.revision() + revisions;
     return new Meta(
-        meta.applied(), revision, revision, meta.cluster(), meta.indexed(), meta.users());
+        meta.applied(),
+        revision,
+        revision,
+        meta.cluster(),
+        meta.indexed(),
+        meta.users(),
+        meta.journal());
   }
 }

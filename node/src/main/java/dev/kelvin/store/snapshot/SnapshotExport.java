@@ -1,17 +1,14 @@
 package dev.kelvin.store.snapshot;
 
+import dev.kelvin.proto.history.HistoryStatus;
+import dev.kelvin.store.model.SnapshotContent;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.zip.CRC32C;
 
 /**
  * A copy of the store at one moment, read as the bytes of a snapshot file (docs/snapshots.md) from
@@ -19,45 +16,41 @@ import java.util.zip.CRC32C;
  * #close}, or when the store is closed. Used by one thread at a time.
  */
 public final class SnapshotExport implements AutoCloseable {
+  /** Kelvin reads both. Its own is faster to write and to restore. */
+  public enum Format {
+    NATIVE,
+    ETCD
+  }
+
+  private static final int CHUNK_BYTES = 256 << 10;
+
   private final SnapshotHeader header;
-  private final Path directory;
-  private final FileCheck check;
-  private final Consumer<SnapshotExport> closing;
-  private final Runnable discard;
+  private final HistoryStatus status;
+  private final SnapshotContent content;
+  private final Consumer<SnapshotExport> discard;
   private final MessageDigest digest = sha256();
-  private final List<Integer> crcs = new ArrayList<>();
-  private final CRC32C crc = new CRC32C();
   private final AtomicBoolean closed = new AtomicBoolean();
-  private final int padding;
-  private final long size;
-  private ByteBuffer small;
-  private InputStream file;
-  private long left;
-  private int next;
+  private ByteBuffer piece = ByteBuffer.allocate(0);
   private long remaining;
 
   /**
-   * @param directory contains the files that the header names; they no longer change
-   * @param closing called before the copy is deleted
-   * @param discard deletes the files
+   * @param discard deletes the copy
    */
   SnapshotExport(
       SnapshotHeader header,
-      Path directory,
-      FileCheck check,
-      Consumer<SnapshotExport> closing,
-      Runnable discard) {
+      HistoryStatus status,
+      SnapshotContent content,
+      Consumer<SnapshotExport> discard) {
     this.header = header;
-    this.directory = directory;
-    this.check = check;
-    this.closing = closing;
+    this.status = status;
+    this.content = content;
     this.discard = discard;
-    var start = header.encode();
-    small = ByteBuffer.wrap(start);
-    crcs.add(small.getInt(start.length - SnapshotHeader.CRC));
-    padding = header.paddingBytes(start.length);
-    size = header.bodyBytes(start.length);
-    remaining = size;
+    remaining = content.bytes();
+  }
+
+  /** The position of the copy, without a time. */
+  public HistoryStatus status() {
+    return status;
   }
 
   static MessageDigest sha256() {
@@ -74,7 +67,7 @@ public final class SnapshotExport implements AutoCloseable {
 
   /** Returns the size of the snapshot file in bytes, without the digest at its end. */
   public long size() {
-    return size;
+    return content.bytes();
   }
 
   /** Returns the number of bytes that {@link #next} has not returned yet. */
@@ -100,47 +93,24 @@ public final class SnapshotExport implements AutoCloseable {
       if (closed.get()) {
         throw new IOException("the snapshot was closed");
       }
-      if (small.hasRemaining()) {
-        int length = Math.min(small.remaining(), chunk.length - filled);
-        small.get(chunk, filled, length);
-        filled += length;
-      } else if (left > 0) {
-        int length = file.read(chunk, filled, (int) Math.min(left, chunk.length - filled));
-        if (length < 0) {
-          throw new IOException("a file of the snapshot has become shorter");
-        }
-        crc.update(chunk, filled, length);
-        left -= length;
-        filled += length;
-      } else {
-        advance();
+      if (!piece.hasRemaining()) {
+        piece = content.next();
       }
+      int length = Math.min(piece.remaining(), chunk.length - filled);
+      piece.get(chunk, filled, length);
+      filled += length;
     }
     digest.update(chunk);
     remaining -= chunk.length;
     return chunk;
   }
 
-  private void advance() throws IOException {
-    if (file != null) {
-      file.close();
-      file = null;
-      crcs.add((int) crc.getValue());
-      small = ByteBuffer.allocate(SnapshotHeader.CRC).putInt((int) crc.getValue()).flip();
-    } else if (next < header.files().size()) {
-      var entry = header.files().get(next++);
-      var path = directory.resolve(entry.name());
-      check.verify(path);
-      file = Files.newInputStream(path);
-      left = entry.size();
-      crc.reset();
-    } else {
-      small =
-          ByteBuffer.allocate(SnapshotHeader.END_MAGIC.length + SnapshotHeader.CRC + padding)
-              .put(SnapshotHeader.END_MAGIC)
-              .putInt(SnapshotHeader.wholeCrc(crcs))
-              .rewind();
+  /** Writes the whole file. */
+  public void writeTo(OutputStream out) throws IOException {
+    while (remaining > 0) {
+      out.write(next(CHUNK_BYTES));
     }
+    out.write(digest());
   }
 
   /** Returns the SHA-256 of everything that {@link #next} returned. It is the end of the file. */
@@ -154,18 +124,17 @@ public final class SnapshotExport implements AutoCloseable {
   /** Deletes the copy. A thread that reads it gets an error. Thread-safe. */
   void abandon() {
     if (closed.compareAndSet(false, true)) {
-      closing.accept(this);
-      discard.run();
+      discard.accept(this);
     }
   }
 
   /** Deletes the copy. */
   @Override
   public void close() throws IOException {
-    abandon();
-    if (file != null) {
-      file.close();
-      file = null;
+    try {
+      content.close();
+    } finally {
+      abandon();
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.kelvin.store.snapshot;
 
+import dev.kelvin.proto.etcdfiles.Origin;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -174,5 +175,18 @@ public record SnapshotHeader(
       }
     }
     return (int) crc.getValue();
+  }
+
+  /** What a file in etcd's format keeps of this header. */
+  public Origin origin() {
+    return Origin.newBuilder()
+        .setClusterId(cluster)
+        .setRevision(revision)
+        .setCompactRevision(compact)
+        .setKeys(keys)
+        .setLeases(leases)
+        .setTimeMillis(savedAt)
+        .setVersion(writer)
+        .build();
   }
 }

@@ -58,7 +58,7 @@ class EtcdSnapshotsTest {
     var directory = FileStoreDirectory.open(Files.createTempDirectory(dir, "store"));
     var first = new Member(1, "n1", List.of(), List.of(), false, 1, 1);
     new Restoration(file, 0, false)
-        .restore(directory, CONFIG, new MemberChange.Found(7, first), Optional.empty());
+        .restore(directory, CONFIG, new MemberChange.Found(7, first), Optional.empty(), 1);
     return Store.open(directory, CONFIG);
   }
 
@@ -68,10 +68,9 @@ class EtcdSnapshotsTest {
 
   private Path export(Store store) throws IOException {
     var ours = Files.createTempFile(dir, "kelvin", ".db");
-    try (var export = store.export(0, "test");
+    try (var export = store.export(SnapshotExport.Format.NATIVE, 0, "test");
         var out = Files.newOutputStream(ours)) {
-      out.write(export.next(Integer.MAX_VALUE));
-      out.write(export.digest());
+      export.writeTo(out);
     }
     var theirs = Path.of(ours + ".etcd");
     EtcdSnapshots.convert(ours, theirs);
@@ -81,6 +80,14 @@ class EtcdSnapshotsTest {
   private static <B extends Message.Builder> B parse(String json, B builder) throws IOException {
     JsonFormat.parser().ignoringUnknownFields().merge(json, builder);
     return builder;
+  }
+
+  private List<KeyValue> versions(Store store) throws IOException {
+    var versions = new ArrayList<KeyValue>();
+    try (var file = EtcdFile.open(export(store))) {
+      file.versions((key, version) -> versions.add(version.toKeyValue(key)));
+    }
+    return versions;
   }
 
   private JsonObject json(String name) throws IOException {
@@ -181,7 +188,7 @@ class EtcdSnapshotsTest {
           assertEquals(feed.run(command), copyFeed.run(command));
           copy.housekeep();
         }
-        assertEquals(EtcdSnapshots.status(export(original)), EtcdSnapshots.status(export(copy)));
+        assertEquals(versions(original), versions(copy));
       }
     }
   }

@@ -89,7 +89,7 @@ class SnapshotFileTest {
   }
 
   private byte[] snapshot(Store store) throws IOException {
-    try (var export = store.export(1_700_000_000_000L, "1.2.3")) {
+    try (var export = store.export(SnapshotExport.Format.NATIVE, 1_700_000_000_000L, "1.2.3")) {
       return read(export, 4096);
     }
   }
@@ -120,7 +120,7 @@ class SnapshotFileTest {
       var feed = fill(store);
       long revision = store.revision();
       byte[] content;
-      try (var export = store.export(1_700_000_000_000L, "1.2.3")) {
+      try (var export = store.export(SnapshotExport.Format.NATIVE, 1_700_000_000_000L, "1.2.3")) {
         feed.run(put("key-0", "written after the copy was made"));
         content = read(export, 1000);
       }
@@ -215,7 +215,7 @@ class SnapshotFileTest {
       file = file("s.db", snapshot(store));
     }
     var directory = FileStoreDirectory.open(dir.resolve("new"));
-    new Restoration(file, 0, false).restore(directory, CONFIG, FIRST, Optional.empty());
+    new Restoration(file, 0, false).restore(directory, CONFIG, FIRST, Optional.empty(), 1);
     try (var store = Store.open(directory, CONFIG)) {
       assertEquals(2, left("new").size(), left("new").toString());
       assertEquals(Restoration.FOUNDED, store.applied());
@@ -244,7 +244,7 @@ class SnapshotFileTest {
       file = file("s.db", snapshot(store));
     }
     var directory = FileStoreDirectory.open(dir.resolve("new"));
-    new Restoration(file, 1_000_000, true).restore(directory, CONFIG, FIRST, Optional.empty());
+    new Restoration(file, 1_000_000, true).restore(directory, CONFIG, FIRST, Optional.empty(), 1);
     try (var store = Store.open(directory, CONFIG)) {
       long now = revision + 1_000_000;
       assertEquals(now, store.revision());
@@ -282,7 +282,7 @@ class SnapshotFileTest {
     var directory = FileStoreDirectory.open(dir.resolve("new"));
     assertThrows(
         BadSnapshotFileException.class,
-        () -> damaged.restore(directory, CONFIG, FIRST, Optional.empty()));
+        () -> damaged.restore(directory, CONFIG, FIRST, Optional.empty(), 1));
     assertEquals(Set.of("live", "1"), left("new"));
     try (var store = Store.open(directory, CONFIG)) {
       assertEquals(Position.START, store.applied());
@@ -306,7 +306,7 @@ class SnapshotFileTest {
     SnapshotExport export;
     try (var store = open("store")) {
       fill(store);
-      export = store.export(0, "");
+      export = store.export(SnapshotExport.Format.NATIVE, 0, "");
       assertEquals(Set.of("live", "1", "2"), left("store"));
       assertNotNull(export.next(100));
     }

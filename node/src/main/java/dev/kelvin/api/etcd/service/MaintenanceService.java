@@ -29,7 +29,6 @@ import dev.kelvin.store.model.Outcome;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.quarkus.grpc.GrpcService;
-import jakarta.annotation.PreDestroy;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -51,24 +50,17 @@ final class MaintenanceService implements BindableService {
   private final ResponseEncoder answers;
   private final SnapshotService snapshots;
 
-  MaintenanceService(ServiceContext context) {
+  MaintenanceService(ServiceContext context, SnapshotService snapshots) {
     this.context = context;
     node = context.node;
     requests = context.requests;
     answers = context.answers;
-    snapshots =
-        new SnapshotService(
-            node, requests, context.eventLoops, context.openStreams, context.acceptor);
+    this.snapshots = snapshots;
   }
 
   @Override
   public ServerServiceDefinition bindService() {
     return context.bind(MaintenanceGrpc.getServiceDescriptor(), methods(), snapshots.streams());
-  }
-
-  @PreDestroy
-  void close() {
-    snapshots.close();
   }
 
   private Map<String, Call.Method> methods() {

@@ -9,12 +9,16 @@ import dev.kelvin.api.etcd.wire.EventLoops;
 import dev.kelvin.api.etcd.wire.Statuses;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.SnapshotRequest;
+import dev.kelvin.runtime.LocalMember;
 import dev.kelvin.runtime.Node;
+import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.snapshot.SnapshotExport;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import jakarta.annotation.PreDestroy;
+import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
@@ -28,6 +32,7 @@ import java.util.function.Supplier;
  * Learners serve it, too. Each snapshot keeps files on disk that the store would otherwise delete,
  * so only {@value #AT_ONCE} can be in progress.
  */
+@Singleton
 public final class SnapshotService implements AutoCloseable {
   static final int AT_ONCE = 2;
 
@@ -62,24 +67,25 @@ public final class SnapshotService implements AutoCloseable {
   private final ExecutorService readers =
       Executors.newFixedThreadPool(AT_ONCE, new DefaultThreadFactory("snapshot", true));
 
-  SnapshotService(
-      Node node,
-      RequestHandler requests,
-      EventLoops eventLoops,
-      OpenStreams open,
-      ScheduledExecutorService timer) {
-    this.node = node;
-    this.requests = requests;
-    this.eventLoops = eventLoops;
-    this.open = open;
-    this.timer = timer;
+  SnapshotService(ServiceContext context) {
+    node = context.node;
+    requests = context.requests;
+    eventLoops = context.eventLoops;
+    open = context.openStreams;
+    timer = context.acceptor;
   }
 
   Map<String, ServerCallHandler<byte[], byte[]>> streams() {
-    return Map.of("Snapshot", this::open);
+    return Map.of("Snapshot", (call, headers) -> open(call, headers, false));
   }
 
-  private ServerCall.Listener<byte[]> open(ServerCall<byte[], byte[]> call, Metadata headers) {
+  /** The same method of the service History, which always has Kelvin's own format. */
+  Map<String, ServerCallHandler<byte[], byte[]>> nativeStreams() {
+    return Map.of("Snapshot", (call, headers) -> open(call, headers, true));
+  }
+
+  private ServerCall.Listener<byte[]> open(
+      ServerCall<byte[], byte[]> call, Metadata headers, boolean isNative) {
     var error = requests.admit(Call.requiresLeader(headers), true);
     var caller = Callers.current(headers);
     Supplier<ApiError> denial =
@@ -97,7 +103,9 @@ public final class SnapshotService implements AutoCloseable {
       call.close(Statuses.of(error), new Metadata());
       return new ServerCall.Listener<>() {};
     }
-    var opened = new SnapshotCall(call, eventLoops.current(), readers, this::export, denial);
+    var opened =
+        new SnapshotCall(
+            call, eventLoops.current(), readers, () -> export(isNative), denial, isNative);
     opened.begin(
         timer,
         PATIENCE,
@@ -111,13 +119,22 @@ public final class SnapshotService implements AutoCloseable {
   }
 
   /** Returns null if this node stops or is no longer a member. */
-  private SnapshotExport export() {
+  private SnapshotExport export(boolean isNative) {
     return node.member()
-        .map(member -> member.reader().export(System.currentTimeMillis(), node.version()))
+        .map(LocalMember::reader)
+        .map(
+            reader ->
+                reader.export(
+                    isNative || !Journals.isOn(reader.journal())
+                        ? SnapshotExport.Format.NATIVE
+                        : SnapshotExport.Format.ETCD,
+                    System.currentTimeMillis(),
+                    node.version()))
         .orElse(null);
   }
 
   @Override
+  @PreDestroy
   public void close() {
     readers.shutdown();
   }

@@ -1,10 +1,14 @@
 package dev.kelvin.api.etcd.stream;
 
+import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.kelvin.api.EtcdVersion;
+import dev.kelvin.api.HistoryRequests;
 import dev.kelvin.api.etcd.wire.Statuses;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.SnapshotResponse;
+import dev.kelvin.proto.history.HistoryStatus;
+import dev.kelvin.proto.history.SnapshotPart;
 import dev.kelvin.store.model.NoSpaceException;
 import dev.kelvin.store.rocks.StoreException;
 import dev.kelvin.store.snapshot.SnapshotExport;
@@ -36,14 +40,16 @@ public final class SnapshotCall extends ServerCall.Listener<byte[]>
   private final Executor readers;
   private final Supplier<SnapshotExport> copy;
   private final Supplier<ApiError> denial;
+  private final boolean withStatus;
   private final SendQueue outbox;
   private Runnable whenClosed;
   private ScheduledFuture<?> watch;
   private volatile boolean asked;
 
-  // These three fields are guarded by this object's lock.
+  // These four fields are guarded by this object's lock.
   private SnapshotExport export;
-  private SnapshotResponse pending;
+  private HistoryStatus status;
+  private MessageLite pending;
   private boolean closed;
 
   /**
@@ -59,13 +65,16 @@ public final class SnapshotCall extends ServerCall.Listener<byte[]>
    * @param readers threads that make and read the snapshot
    * @param copy makes the snapshot; returns null if this node has no data any more
    * @param denial returns why the client may not have a snapshot now, or null
+   * @param withStatus whether the responses are those of the service History
    */
   public SnapshotCall(
       ServerCall<byte[], byte[]> call,
       Executor executor,
       Executor readers,
       Supplier<SnapshotExport> copy,
-      Supplier<ApiError> denial) {
+      Supplier<ApiError> denial,
+      boolean withStatus) {
+    this.withStatus = withStatus;
     this.call = call;
     this.readers = readers;
     this.copy = copy;
@@ -158,6 +167,7 @@ public final class SnapshotCall extends ServerCall.Listener<byte[]>
           return;
         }
         taken = 0;
+        status = HistoryRequests.stamped(export.status());
         LOG.infof(
             "snapshot of revision %d for a client: %d MiB",
             export.header().revision(), export.size() >> 20);
@@ -191,12 +201,19 @@ public final class SnapshotCall extends ServerCall.Listener<byte[]>
       if (!outbox.offer(pending)) {
         return;
       }
-      taken = taken + pending.getBlob().size();
+      taken = export.size() - export.remaining();
       pending = null;
     }
   }
 
-  private SnapshotResponse answer(byte[] bytes) {
+  private MessageLite answer(byte[] bytes) {
+    if (withStatus) {
+      return SnapshotPart.newBuilder()
+          .setRemainingBytes(export.remaining())
+          .setBlob(UnsafeByteOperations.unsafeWrap(bytes))
+          .setStatus(status)
+          .build();
+    }
     return SnapshotResponse.newBuilder()
         .setRemainingBytes(export.remaining())
         .setBlob(UnsafeByteOperations.unsafeWrap(bytes))

@@ -21,7 +21,7 @@ public final class ClientPort implements AutoCloseable {
   public final HealthService health = new HealthService();
   public final EtcdServer etcd;
   public final Server server;
-  private final MaintenanceService maintenance;
+  private final SnapshotService snapshots;
 
   public ClientPort(
       Node node, Limits limits, RequestHandler requests, ServerAddresses addresses, PortTls tls)
@@ -29,12 +29,12 @@ public final class ClientPort implements AutoCloseable {
     var streams = new StreamSettings(Duration.ofMinutes(10), Duration.ofSeconds(1));
     var context = new ServiceContext(node, requests, streams, 1);
     var auth = new AuthService(context);
-    maintenance = new MaintenanceService(context);
+    snapshots = new SnapshotService(context);
     var beans =
         Stream.of(
             health,
             auth,
-            maintenance,
+            new MaintenanceService(context, snapshots),
             new ClusterService(context),
             new LockService(context),
             new ElectionService(context));
@@ -50,7 +50,7 @@ public final class ClientPort implements AutoCloseable {
 
   @Override
   public void close() {
-    maintenance.close();
+    snapshots.close();
     etcd.close();
   }
 }

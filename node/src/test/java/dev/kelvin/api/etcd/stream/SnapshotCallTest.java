@@ -41,11 +41,11 @@ class SnapshotCallTest extends DirectCallsFixture {
       Supplier<SnapshotExport> copy =
           () -> {
             denial.set(ApiError.PERMISSION_DENIED);
-            return store.export(0, "test");
+            return store.export(SnapshotExport.Format.NATIVE, 0, "test");
           };
       watch =
           (call, _) -> {
-            var opened = new SnapshotCall(call, loops, threads, copy, denial::get);
+            var opened = new SnapshotCall(call, loops, threads, copy, denial::get, false);
             opened.begin(threads, Duration.ofHours(1), closed::countDown);
             return opened;
           };
@@ -70,7 +70,13 @@ class SnapshotCallTest extends DirectCallsFixture {
       watch =
           (call, _) -> {
             var opened =
-                new SnapshotCall(call, loops, threads, () -> store.export(0, "test"), () -> null);
+                new SnapshotCall(
+                    call,
+                    loops,
+                    threads,
+                    () -> store.export(SnapshotExport.Format.NATIVE, 0, "test"),
+                    () -> null,
+                    false);
             opened.begin(threads, Duration.ofMillis(500), closed::countDown);
             return opened;
           };

@@ -1,0 +1,115 @@
+package dev.kelvin.api;
+
+import com.google.protobuf.MessageLite;
+import dev.kelvin.api.call.Exchange;
+import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.history.ChangesRequest;
+import dev.kelvin.proto.history.HistoryStatus;
+import dev.kelvin.proto.history.HistoryStatusRequest;
+import dev.kelvin.proto.history.HoldRequest;
+import dev.kelvin.proto.history.RevisionAtRequest;
+import dev.kelvin.proto.history.VersionsRequest;
+import dev.kelvin.runtime.Node;
+import dev.kelvin.store.Reader;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.model.Effort;
+import dev.kelvin.store.model.Journals;
+import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.model.Past;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+
+/** Answers the calls for the past of a cluster, as {@link RequestHandler} does those for keys. */
+@NullMarked
+public final class HistoryRequests {
+  private final Node node;
+  private final RequestHandler requests;
+
+  public HistoryRequests(Node node, RequestHandler requests) {
+    this.node = node;
+    this.requests = requests;
+  }
+
+  /** Adds the time to a position that was read before. */
+  public static HistoryStatus stamped(HistoryStatus status) {
+    return status.toBuilder()
+        .setNow(status.getNow().toBuilder().setTimeMillis(System.currentTimeMillis()))
+        .build();
+  }
+
+  public void status(HistoryStatusRequest request, Exchange exchange) {
+    requests.linearizable(
+        request,
+        exchange,
+        () ->
+            requests
+                .store()
+                .read(exchange, reader -> new Outcome.Done(stamped(reader.historyStatus()))));
+  }
+
+  public void revisionAt(RevisionAtRequest request, Exchange exchange) {
+    read(request, 0, exchange, rows -> rows.revisionAt(request.getTimeMillis()));
+  }
+
+  public void versions(VersionsRequest request, Exchange exchange) {
+    if (request.getKey().isEmpty()) {
+      exchange.refuse(ApiError.EMPTY_KEY);
+    } else {
+      requests.hold(
+          request.getSerializedSize(),
+          exchange,
+          held -> read(request, pageBytes(), held, rows -> rows.versions(request)));
+    }
+  }
+
+  public void changes(ChangesRequest request, Exchange exchange) {
+    read(request, pageBytes(), exchange, rows -> rows.changes(request, System.currentTimeMillis()));
+  }
+
+  private long pageBytes() {
+    return (long) Past.PAGE_BYTES + requests.limits().maxRequestBytes();
+  }
+
+  private void read(
+      MessageLite request, long bytes, Exchange exchange, Function<Past, Outcome> work) {
+    Function<Reader, Outcome> checked =
+        reader -> {
+          var outcome = reader.history(work);
+          // The rights must be at least as new as the data.
+          var refusal = requests.access().refusal(request, exchange.caller());
+          return refusal == null ? outcome : new Outcome.Failed(refusal);
+        };
+    requests.linearizable(
+        request,
+        exchange,
+        () ->
+            requests.reserve(
+                _ -> bytes,
+                exchange,
+                () -> requests.store().inPool(Effort.SHORT, exchange, checked)));
+  }
+
+  public void hold(HoldRequest request, Exchange exchange) {
+    var payload =
+        request.toBuilder().setTimeMillis(System.currentTimeMillis()).build().toByteArray();
+    // No entry of a later format may get into the log of a cluster that has not switched.
+    requests.hold(
+        payload.length,
+        exchange,
+        held ->
+            requests.linearizable(
+                request,
+                held,
+                () ->
+                    requests.propose(
+                        CommandKind.HOLD,
+                        request,
+                        payload,
+                        hasJournal() ? null : ApiError.OLD_FORMAT,
+                        held)));
+  }
+
+  private boolean hasJournal() {
+    return node.member().filter(member -> Journals.isOn(member.reader().journal())).isPresent();
+  }
+}

@@ -1,0 +1,93 @@
+package dev.kelvin.api;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.kelvin.api.call.Exchange;
+import dev.kelvin.api.check.LeaseQuota;
+import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.history.JournalRecord;
+import dev.kelvin.proto.migration.MigrationStatus;
+import dev.kelvin.proto.migration.MigrationStatusRequest;
+import dev.kelvin.proto.migration.ReplayRequest;
+import dev.kelvin.runtime.LocalMember;
+import dev.kelvin.runtime.Node;
+import dev.kelvin.store.Reader;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.command.Payloads;
+import dev.kelvin.store.command.ReplayChecks;
+import dev.kelvin.store.model.Outcome;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/** Answers the calls of {@code kelvin migrate}, as {@link RequestHandler} does those for keys. */
+@NullMarked
+public final class MigrationRequests {
+  /** Bounds the objects that every member makes of one log entry. */
+  private static final int MAX_RECORDS = 8192;
+
+  /** The others are only for the restore of a backup. */
+  private static final Set<JournalRecord.ChangeCase> CHANGES =
+      Set.of(
+          JournalRecord.ChangeCase.EVENT,
+          JournalRecord.ChangeCase.GRANT,
+          JournalRecord.ChangeCase.USERS,
+          JournalRecord.ChangeCase.COMPACTED_REVISION,
+          JournalRecord.ChangeCase.CHANGE_NOT_SET);
+
+  private final Node node;
+  private final RequestHandler requests;
+
+  public MigrationRequests(Node node, RequestHandler requests) {
+    this.node = node;
+    this.requests = requests;
+  }
+
+  public void status(MigrationStatusRequest request, Exchange exchange) {
+    requests.linearizable(request, exchange, () -> requests.store().read(exchange, this::status));
+  }
+
+  private Outcome status(Reader reader) {
+    return new Outcome.Done(
+        MigrationStatus.newBuilder()
+            .setState(reader.journal().getMigration())
+            .setHistory(HistoryRequests.stamped(reader.historyStatus()))
+            .setAuthEnabled(reader.auth().enabled())
+            .setMaxLeases(new LeaseQuota(requests.memory()).maxLeases())
+            .build());
+  }
+
+  /** A cluster that serves clients refuses the request before it makes its objects. */
+  public void replay(byte[] payload, Exchange exchange) {
+    requests.hold(
+        payload.length,
+        exchange,
+        held ->
+            requests.linearizable(
+                ReplayRequest.getDefaultInstance(), held, () -> propose(payload, held)));
+  }
+
+  private void propose(byte[] payload, Exchange exchange) {
+    var reader = node.member().map(LocalMember::reader).orElse(null);
+    var refusal =
+        reader == null
+            ? ApiError.STOPPED
+            : ReplayChecks.ofStore(reader.journal(), reader.revision(), reader.leaseCount());
+    if (refusal != null) {
+      exchange.refuse(refusal);
+      return;
+    }
+    try {
+      var request =
+          Payloads.parse(ReplayRequest.parser(), UnsafeByteOperations.unsafeWrap(payload));
+      var records = request.getRecordsList();
+      boolean valid =
+          records.size() <= MAX_RECORDS
+              && records.stream().allMatch(entry -> CHANGES.contains(entry.getChangeCase()));
+      long cost = records.stream().anyMatch(JournalRecord::hasEvent) ? payload.length : 0;
+      requests.propose(
+          CommandKind.REPLAY, request, payload, valid ? null : ApiError.MALFORMED, cost, exchange);
+    } catch (InvalidProtocolBufferException e) {
+      exchange.refuse(ApiError.UNREADABLE);
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package dev.kelvin.group;
+
+import dev.kelvin.auth.Principal;
+import dev.kelvin.raft.RaftStatus;
+import dev.kelvin.replica.Replica;
+import dev.kelvin.store.Store;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.model.JournalPositions;
+import dev.kelvin.store.model.Journals;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Proposes time marks on the leader, and decides whether this member has room for what backups
+ * hold.
+ */
+@NullMarked
+final class JournalUpkeep {
+  static final long PERIOD_MILLIS = 250;
+
+  private final Replica replica;
+  private final Store store;
+  private final long quotaBytes;
+  private final LongSupplier roomBytes;
+  private Future<?> marking = CompletableFuture.completedFuture(true);
+
+  /** Takes the size that the store can reach on its disk, and the quota, which is 0 for none. */
+  JournalUpkeep(Replica replica, Store store, LongSupplier roomBytes, long quotaBytes) {
+    this.replica = replica;
+    this.store = store;
+    this.roomBytes = roomBytes;
+    this.quotaBytes = quotaBytes == 0 ? Long.MAX_VALUE : quotaBytes;
+  }
+
+  void mark() {
+    var journal = store.journal();
+    if (!Journals.isOn(journal)
+        || Journals.isCopy(journal)
+        || !marking.isDone()
+        || replica.status().role() != RaftStatus.Role.LEADER) {
+      return;
+    }
+    var marked = journal.getLastMark().getPosition();
+    var now = store.historyStatus().getNow();
+    boolean due =
+        journal.getHoldsCount() > 0
+            ? JournalPositions.isBefore(marked, now.getPosition())
+            : marked.getRevision() < now.getPosition().getRevision();
+    if (due) {
+      // The clock is read after the position, so nothing before the position is later than the
+      // time.
+      marking =
+          OwnProposals.propose(
+              replica,
+              CommandKind.MARK,
+              Principal.NOBODY,
+              now.toBuilder().setTimeMillis(System.currentTimeMillis()).build());
+    }
+  }
+
+  /** Asks the disk, which can hang. */
+  void checkRoom() {
+    if (store.journal().getHoldsCount() > 0) {
+      store.holdHistory(store.sizeOnDisk() < Math.min(quotaBytes, roomBytes.getAsLong()) / 2);
+    }
+  }
+}

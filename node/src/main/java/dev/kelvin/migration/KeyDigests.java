@@ -1,0 +1,65 @@
+package dev.kelvin.migration;
+
+import com.google.common.hash.HashFunction;
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import dev.kelvin.cli.Bytes;
+import dev.kelvin.cli.Exit;
+import dev.kelvin.cli.FailedException;
+import dev.kelvin.proto.mvccpb.KeyValue;
+import dev.kelvin.store.etcd.EtcdFile;
+import io.netty.util.collection.LongObjectHashMap;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The current keys of a snapshot, in some 60 bytes of memory for each. */
+final class KeyDigests {
+  private static final HashFunction HASH = Hashing.farmHashFingerprint64();
+
+  private final LongObjectHashMap<Long> digests = new LongObjectHashMap<>();
+  final long revision;
+
+  KeyDigests(EtcdFile file) throws IOException {
+    revision =
+        file.versions(
+            (key, version) -> {
+              if (version.deleted()) {
+                digests.remove(name(key));
+              } else {
+                digests.put(name(key), digest(version.toKeyValue(key)));
+              }
+            });
+  }
+
+  static long name(ByteString key) {
+    return HASH.hashBytes(key.toByteArray()).asLong();
+  }
+
+  private static Long digest(KeyValue kv) {
+    return HASH.hashBytes(kv.toByteArray()).asLong();
+  }
+
+  /** Compares values, revisions, versions and leases. Returns the number of keys. */
+  long compare(Target target) {
+    var keys = new AtomicLong();
+    target.keys(
+        revision,
+        kv -> {
+          if (!digest(kv).equals(digests.get(name(kv.getKey())))) {
+            throw difference("the key " + Bytes.readable(kv.getKey()) + " is not the same");
+          }
+          keys.incrementAndGet();
+        });
+    if (keys.get() != digests.size()) {
+      throw difference("they have %d and %d keys".formatted(digests.size(), keys.get()));
+    }
+    return keys.get();
+  }
+
+  private FailedException difference(String what) {
+    return new FailedException(
+        Exit.FAILURE,
+        "etcd and Kelvin differ at revision %d: %s. Check that the members of etcd agree, and migrate into a new cluster"
+            .formatted(revision, what));
+  }
+}

@@ -1,0 +1,132 @@
+package dev.kelvin.migration;
+
+import com.google.common.collect.Lists;
+import dev.kelvin.cli.Exit;
+import dev.kelvin.cli.FailedException;
+import dev.kelvin.proto.history.Grant;
+import dev.kelvin.proto.history.JournalRecord;
+import dev.kelvin.proto.migration.MigrationStatus;
+import dev.kelvin.proto.mvccpb.KeyValue;
+import dev.kelvin.proto.users.AuthData;
+import dev.kelvin.store.command.ReplayRequests;
+import dev.kelvin.store.etcd.EtcdFile;
+import dev.kelvin.store.model.Version;
+import io.netty.util.collection.LongObjectHashMap;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Sends Kelvin what it lacks of a snapshot of etcd. */
+final class SnapshotCopy {
+  private static final long PROGRESS_CHANGES = 10_000;
+  private static final int USERS_PER_RECORD = 100;
+
+  private final EtcdFile file;
+  private final Target target;
+  private long changes;
+
+  /** Makes sure first that Kelvin can take the users and leases in the end. */
+  SnapshotCopy(EtcdFile file, Target target) throws IOException {
+    this.file = file;
+    this.target = target;
+    var status = target.status();
+    if (file.users().enabled() && !status.getAuthEnabled()) {
+      throw new FailedException(
+          Exit.FAILURE,
+          "etcd has authentication on, and Kelvin would show its keys to everybody. Lock Kelvin first: --root-password-file, or spec.auth of the KvCluster");
+    }
+    var leases = new AtomicLong();
+    file.leases(_ -> leases.incrementAndGet());
+    if (leases.get() > status.getMaxLeases()) {
+      throw new FailedException(
+          Exit.FAILURE,
+          "etcd has %d leases, and Kelvin has room for %d: give all members more memory (--memory)"
+              .formatted(leases.get(), status.getMaxLeases()));
+    }
+  }
+
+  /** Sends the revisions after that of a status. */
+  void sendKeys(MigrationStatus status) throws IOException {
+    long after = Target.revision(status);
+    long compact = file.compactRevision();
+    var requests = target.requests(status, status.getState()::getSourceRevision);
+    if (after > 1 && after < compact) {
+      deleteCompacted(after, compact, requests);
+    }
+    long last =
+        file.versions(
+            (key, version) -> {
+              if (version.mod() > after) {
+                requests.add(event(version.toKeyValue(key)));
+                if (++changes % PROGRESS_CHANGES == 0) {
+                  target
+                      .side
+                      .session()
+                      .progress(
+                          "copying revision %d of %d"
+                              .formatted(version.mod(), status.getState().getSourceRevision()));
+                }
+              }
+            });
+    if (last >= after) {
+      requests.add(
+          JournalRecord.newBuilder().setRevision(last).setCompactedRevision(compact).build());
+    }
+    requests.endRevision();
+    requests.flush();
+    target.side.session().progress("");
+  }
+
+  /**
+   * A compaction leaves no trace of deleted keys. Their deletion gets a revision that is compacted,
+   * too.
+   */
+  private void deleteCompacted(long after, long compact, ReplayRequests requests)
+      throws IOException {
+    var known = new LongObjectHashMap<Boolean>();
+    file.versions(
+        (key, version) -> {
+          if (version.mod() <= compact) {
+            known.put(KeyDigests.name(key), Boolean.TRUE);
+          }
+        });
+    target.keys(
+        after,
+        kv -> {
+          if (!known.containsKey(KeyDigests.name(kv.getKey()))) {
+            requests.add(event(Version.tombstone(after + 1, 0).toKeyValue(kv.getKey())));
+          }
+        });
+  }
+
+  static JournalRecord event(KeyValue kv) {
+    return JournalRecord.newBuilder().setRevision(kv.getModRevision()).setEvent(kv).build();
+  }
+
+  /** Sends leases and users, and has Kelvin take writes. All of that takes effect at once. */
+  void open(long revision) throws IOException {
+    var requests = target.requests(target.status(), () -> revision);
+    var entry = JournalRecord.newBuilder().setRevision(revision);
+    requests.add(entry.setCompactedRevision(file.compactRevision()).build());
+    file.leases(
+        lease ->
+            requests.add(
+                entry
+                    .setGrant(
+                        Grant.newBuilder().setLease(lease.getId()).setTtlSeconds(lease.getTtl()))
+                    .build()));
+    var users = file.users();
+    for (var some : Lists.partition(users.users(), USERS_PER_RECORD)) {
+      requests.add(
+          entry
+              .setUsers(AuthData.newBuilder().setRevision(users.revision()).addAllUsers(some))
+              .build());
+    }
+    for (var some : Lists.partition(users.roles(), USERS_PER_RECORD)) {
+      requests.add(
+          entry
+              .setUsers(AuthData.newBuilder().setRevision(users.revision()).addAllRoles(some))
+              .build());
+    }
+    requests.finish();
+  }
+}

@@ -1,0 +1,173 @@
+package dev.kelvin.store.apply;
+
+import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.care.SwitchFormatRequest;
+import dev.kelvin.proto.history.HoldRequest;
+import dev.kelvin.proto.history.JournalPosition;
+import dev.kelvin.proto.history.JournalRecord;
+import dev.kelvin.proto.history.Mark;
+import dev.kelvin.proto.journal.JournalState;
+import dev.kelvin.proto.migration.MigrationPhase;
+import dev.kelvin.proto.migration.MigrationState;
+import dev.kelvin.store.command.CommandCodec;
+import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.JournalPositions;
+import dev.kelvin.store.model.Journals;
+import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.rocks.RowBatch;
+import dev.kelvin.store.rocks.RowFormat;
+import dev.kelvin.store.scan.JournalRows;
+import dev.kelvin.store.scan.Source;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/** The journal as the current batch has changed it. docs/internals/journal.md explains it. */
+@NullMarked
+final class JournalBatch {
+  private static final int MAX_HOLDS = 8;
+  private static final int MAX_NAME_BYTES = 64;
+  private static final long HOLD_MILLIS = 3_600_000;
+  private static final long MAX_HELD_RECORDS = 1_000_000;
+
+  /** A clock that was further ahead than this must not set the times of all later marks. */
+  private static final long MAX_SKEW_MILLIS = 60_000;
+
+  /** Range deletions slow reads, so fewer rows than these are deleted one by one. */
+  private static final long RANGE_ROWS = 100_000;
+
+  private final JournalState.Builder state;
+  private final RowBatch rows;
+
+  JournalBatch(JournalState before, RowBatch rows) {
+    state = before.toBuilder();
+    this.rows = rows;
+  }
+
+  JournalState state() {
+    return state.build();
+  }
+
+  boolean isCopy() {
+    return Journals.isCopy(state);
+  }
+
+  Outcome switchFormat(SwitchFormatRequest request, ClusterState cluster, long revision) {
+    var refusal =
+        request.getClusterFormat() == Journals.FORMAT
+            ? CommandCodec.refusal(CommandCodec.JOURNAL, cluster)
+            : ApiError.MALFORMED;
+    if (refusal != null) {
+      return new Outcome.Failed(refusal);
+    }
+    if (!Journals.isOn(state)) {
+      state.setClusterFormat(Journals.FORMAT).setFirstRevision(revision);
+    }
+    return new Outcome.Done(request);
+  }
+
+  /** Notes a change that no event shows. A command has at most one. */
+  void add(long revision, Consumer<JournalRecord.Builder> change) {
+    if (!Journals.isOn(state)) {
+      return;
+    }
+    long sequence = state.getSequence() + 1;
+    state.setSequence(sequence);
+    if (state.getHoldsCount() > 0) {
+      var entry = JournalRecord.newBuilder().setRevision(revision).setSequence(sequence);
+      change.accept(entry);
+      rows.put(RowFormat.numbered(RowFormat.JOURNAL, sequence), entry.build().toByteArray());
+    }
+  }
+
+  Outcome mark(Mark proposed, Source store) {
+    var last = state.getLastMark();
+    var position = proposed.getPosition();
+    if (!Journals.isOn(state) || !JournalPositions.isBefore(last.getPosition(), position)) {
+      return new Outcome.Done(last);
+    }
+    long behindMillis = last.getTimeMillis() - proposed.getTimeMillis();
+    var mark =
+        behindMillis > 0 && behindMillis <= MAX_SKEW_MILLIS
+            ? proposed.toBuilder().setTimeMillis(last.getTimeMillis()).build()
+            : proposed;
+    if (position.getRevision() > last.getPosition().getRevision()
+        && position.getRevision() >= store.compact()) {
+      rows.put(RowFormat.numbered(RowFormat.TIME, position.getRevision()), mark.toByteArray());
+    }
+    boolean current = position.equals(now(store.revision()));
+    add(store.revision(), entry -> entry.setMark(mark));
+    // The record of a mark calls for no further mark.
+    state.setLastMark(mark.toBuilder().setPosition(current ? now(store.revision()) : position));
+    keep(
+        state.getHoldsList().stream().filter(hold -> isAlive(hold, mark.getTimeMillis())).toList());
+    return new Outcome.Done(mark);
+  }
+
+  private JournalPosition now(long revision) {
+    return JournalPositions.of(revision, state.getSequence(), 0);
+  }
+
+  private boolean isAlive(HoldRequest hold, long nowMillis) {
+    return nowMillis - hold.getTimeMillis() <= HOLD_MILLIS
+        && state.getSequence() - hold.getPosition().getSequence() <= MAX_HELD_RECORDS;
+  }
+
+  Outcome hold(HoldRequest request, long clusterId, long revision) {
+    var others = new ArrayList<HoldRequest>();
+    var position = request.hasPosition() ? request.getPosition() : now(revision);
+    for (var hold : state.getHoldsList()) {
+      if (hold.getName().equals(request.getName())) {
+        if (!request.hasPosition() || JournalPositions.isBefore(position, hold.getPosition())) {
+          position = hold.getPosition();
+        }
+      } else if (isAlive(hold, request.getTimeMillis())) {
+        others.add(hold);
+      }
+    }
+    var refusal =
+        request.getClusterId() == clusterId
+            ? JournalRows.refusal(position, state, revision)
+            : ApiError.OTHER_CLUSTER;
+    if (refusal == null
+        && (others.size() >= MAX_HOLDS || request.getNameBytes().size() > MAX_NAME_BYTES)) {
+      refusal =
+          ApiError.invalidArgument(
+              "a cluster keeps its changes for at most %d backups, with names of at most %d bytes"
+                  .formatted(MAX_HOLDS, MAX_NAME_BYTES));
+    }
+    if (refusal != null) {
+      return new Outcome.Failed(refusal);
+    }
+    others.add(request.toBuilder().clearClusterId().setPosition(position).build());
+    keep(others);
+    return new Outcome.Done(position);
+  }
+
+  /** Replaces the holds, and deletes the records that none of them needs. */
+  private void keep(List<HoldRequest> holds) {
+    long first = Journals.heldSequence(state) + 1;
+    long last = Journals.heldSequence(state.clearHolds().addAllHolds(holds));
+    if (last - first >= RANGE_ROWS) {
+      rows.delete(
+          RowFormat.numbered(RowFormat.JOURNAL, first),
+          RowFormat.numbered(RowFormat.JOURNAL, last));
+    } else {
+      for (long sequence = first; sequence <= last; sequence++) {
+        rows.delete(RowFormat.numbered(RowFormat.JOURNAL, sequence));
+      }
+    }
+  }
+
+  void migration(MigrationState next, long revision) {
+    boolean begins = !isCopy();
+    if (begins || next.getPhase() == MigrationPhase.DONE) {
+      // Replayed records are not noted, so no backup may go on across them.
+      keep(List.of());
+      state.setSequence(state.getSequence() + 1).setFirstRevision(revision).clearLastMark();
+      rows.deleteAll(RowFormat.TIME);
+    }
+    state.setMigration(next);
+  }
+}

@@ -1,0 +1,119 @@
+package dev.kelvin.store.command;
+
+import dev.kelvin.proto.history.JournalRecord;
+import dev.kelvin.proto.migration.MigrationPhase;
+import dev.kelvin.proto.migration.ReplayRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Packs records into requests of a bounded size. What must take effect at once and does not fit
+ * into one becomes a group.
+ */
+@NullMarked
+public final class ReplayRequests {
+  private static final int MAX_BYTES = 512 << 10;
+
+  /** Counts for the objects that a member makes of a record. */
+  private static final int RECORD_BYTES = 128;
+
+  private final LongSupplier groupIds;
+  private final Consumer<ReplayRequest.Builder> receiver;
+  private final List<JournalRecord> whole = new ArrayList<>();
+  private final List<JournalRecord> open = new ArrayList<>();
+  private long wholeBytes;
+  private long openBytes;
+  private long sentRevision;
+  private long group;
+  private int parts;
+
+  /**
+   * Begins after the revision that the receiver has.
+   *
+   * @param groupIds never 0, and not those of another sender
+   */
+  public ReplayRequests(
+      long revision, LongSupplier groupIds, Consumer<ReplayRequest.Builder> receiver) {
+    sentRevision = revision;
+    this.groupIds = groupIds;
+    this.receiver = receiver;
+  }
+
+  /** The revision that the receiver has by now. */
+  public long revision() {
+    return sentRevision;
+  }
+
+  /** Adds a record, which takes effect together with its neighbours of the same revision. */
+  public void add(JournalRecord entry) {
+    int bytes = RECORD_BYTES + entry.getSerializedSize();
+    if (!open.isEmpty() && open.getLast().getRevision() != entry.getRevision()) {
+      endRevision();
+    } else if (openBytes + bytes > MAX_BYTES) {
+      sendPart();
+    }
+    open.add(entry);
+    openBytes += bytes;
+  }
+
+  /** Says that the last revision has no further events. */
+  public void endRevision() {
+    if (parts > 0) {
+      endGroup(MigrationPhase.NONE);
+      return;
+    }
+    if (wholeBytes + openBytes > MAX_BYTES) {
+      flush();
+    }
+    whole.addAll(open);
+    wholeBytes += openBytes;
+    open.clear();
+    openBytes = 0;
+  }
+
+  /** Sends the revisions that have ended. */
+  public void flush() {
+    if (!whole.isEmpty()) {
+      receiver.accept(request().addAllRecords(whole));
+      sentRevision = Math.max(sentRevision, whole.getLast().getRevision());
+      whole.clear();
+      wholeBytes = 0;
+    }
+  }
+
+  /** Ends the migration, together with the records of the last revision. There must be one. */
+  public void finish() {
+    endGroup(MigrationPhase.DONE);
+  }
+
+  private void endGroup(MigrationPhase end) {
+    long revision = open.getLast().getRevision();
+    sendPart();
+    receiver.accept(request().setGroup(group).setPart(parts).setEnd(end));
+    sentRevision = Math.max(sentRevision, revision);
+    parts = 0;
+  }
+
+  private void sendPart() {
+    if (open.isEmpty()) {
+      return;
+    }
+    if (parts == 0) {
+      flush();
+      // A compaction may have left nothing of the revisions in between.
+      whole.add(JournalRecord.newBuilder().setRevision(open.getLast().getRevision() - 1).build());
+      flush();
+      group = groupIds.getAsLong();
+    }
+    receiver.accept(request().setGroup(group).setPart(parts++).addAllRecords(open));
+    open.clear();
+    openBytes = 0;
+  }
+
+  private ReplayRequest.Builder request() {
+    return ReplayRequest.newBuilder().setAfterRevision(sentRevision);
+  }
+}

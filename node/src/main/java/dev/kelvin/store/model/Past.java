@@ -1,0 +1,20 @@
+package dev.kelvin.store.model;
+
+import dev.kelvin.proto.history.ChangesRequest;
+import dev.kelvin.proto.history.VersionsRequest;
+import org.jspecify.annotations.NullMarked;
+
+/** Answers questions about the past from one state of a store. */
+@NullMarked
+public interface Past {
+  /** A response ends with the record or revision that takes it beyond this size on the heap. */
+  int PAGE_BYTES = 1 << 20;
+
+  /** Reads the next changes. The time must have been taken after this state. */
+  Outcome changes(ChangesRequest request, long nowMillis);
+
+  /** Finds the last mark that is not after a time. */
+  Outcome revisionAt(long timeMillis);
+
+  Outcome versions(VersionsRequest request);
+}

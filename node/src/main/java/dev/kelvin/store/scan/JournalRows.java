@@ -1,0 +1,170 @@
+package dev.kelvin.store.scan;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
+import com.google.protobuf.util.Timestamps;
+import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.history.ChangesRequest;
+import dev.kelvin.proto.history.JournalPosition;
+import dev.kelvin.proto.history.Mark;
+import dev.kelvin.proto.history.VersionsRequest;
+import dev.kelvin.proto.history.VersionsResponse;
+import dev.kelvin.proto.journal.JournalStateOrBuilder;
+import dev.kelvin.store.model.Journals;
+import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.model.Past;
+import dev.kelvin.store.model.UnknownFormatException;
+import dev.kelvin.store.rocks.GarbageCollector;
+import dev.kelvin.store.rocks.Meta;
+import dev.kelvin.store.rocks.RowFormat;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.Slice;
+
+/** Reads the journal, the times and the history in one state of a database. */
+@NullMarked
+public final class JournalRows implements Past {
+
+  static final int RECORD_HEAP_BYTES = 200;
+
+  private final DatabaseSource source;
+  private final Meta meta;
+
+  public JournalRows(DatabaseSource source) {
+    this.source = source;
+    meta = source.meta();
+  }
+
+  /** Returns why a journal does not have the records after a position. */
+  public static @Nullable ApiError refusal(
+      JournalPosition position, JournalStateOrBuilder journal, long revision) {
+    if (!Journals.isOn(journal)) {
+      return ApiError.OLD_FORMAT;
+    }
+    if (Journals.isCopy(journal)) {
+      return ApiError.MIGRATING;
+    }
+    if (position.getRevision() > revision || position.getSequence() > journal.getSequence()) {
+      return ApiError.FUTURE_REVISION;
+    }
+    if (position.getEvents() < 0) {
+      return ApiError.MALFORMED;
+    }
+    return position.getRevision() < journal.getFirstRevision()
+            || position.getSequence() < Journals.heldSequence(journal)
+        ? ApiError.CHANGES_GONE
+        : null;
+  }
+
+  @Override
+  public Outcome changes(ChangesRequest request, long nowMillis) {
+    var after = request.getAfter();
+    var refusal =
+        request.getClusterId() == meta.cluster().id()
+            ? refusal(after, meta.journal(), meta.revision())
+            : ApiError.OTHER_CLUSTER;
+    if (refusal == null
+        && after.getRevision() < GarbageCollector.begun(source.get(GarbageCollector.ROW))) {
+      refusal = ApiError.CHANGES_GONE;
+    }
+    if (refusal != null) {
+      return new Outcome.Failed(refusal);
+    }
+    return new Outcome.Done(
+        new JournalPage(source, after)
+            .read()
+            .setNow(meta.status().getNow().toBuilder().setTimeMillis(nowMillis))
+            .build());
+  }
+
+  @Override
+  public Outcome revisionAt(long timeMillis) {
+    if (!Journals.isOn(meta.journal())) {
+      return new Outcome.Failed(ApiError.OLD_FORMAT);
+    }
+    Mark found = null;
+    long first = Math.max(0, meta.compact());
+    for (long low = first, high = meta.revision(); low <= high; ) {
+      long middle = (low + high) >>> 1;
+      var mark = markFrom(middle);
+      if (mark != null && mark.getTimeMillis() <= timeMillis) {
+        found = mark;
+        low = mark.getPosition().getRevision() + 1;
+      } else {
+        high = middle - 1;
+      }
+    }
+    if (found != null) {
+      return new Outcome.Done(found);
+    }
+    var oldest = markFrom(first);
+    return new Outcome.Failed(
+        new ApiError(
+            ApiError.COMPACTED.code(),
+            oldest == null
+                ? "kelvin: this cluster has noted no time yet; give a revision"
+                : "kelvin: the times of this cluster go back to %s (revision %d); earlier ones need a backup"
+                    .formatted(
+                        Timestamps.toString(Timestamps.fromMillis(oldest.getTimeMillis())),
+                        oldest.getPosition().getRevision())));
+  }
+
+  /** Returns the first mark that includes a revision. */
+  private @Nullable Mark markFrom(long revision) {
+    try (var rows = new RowIterator(source, RowFormat.after(RowFormat.TIME), true)) {
+      rows.iterator.seek(RowFormat.numbered(RowFormat.TIME, revision));
+      RowIterator.check(rows.iterator);
+      return rows.iterator.isValid() ? parse(Mark.parser(), rows.iterator.value()) : null;
+    }
+  }
+
+  @Override
+  public Outcome versions(VersionsRequest request) {
+    var response = VersionsResponse.newBuilder().setCompactRevision(Math.max(0, meta.compact()));
+    long last =
+        request.getBeforeRevision() > 0
+            ? Math.min(request.getBeforeRevision() - 1, meta.revision())
+            : meta.revision();
+    var prefix = RowFormat.historyPrefix(request.getKey());
+    try (var bound = new Slice(prefix);
+        var options = new ReadOptions(source.options()).setIterateLowerBound(bound);
+        var rows = source.db().newIterator(options)) {
+      long bytes = 0;
+      rows.seekForPrev(RowFormat.history(prefix, last, -1));
+      // Of the compacted versions, only the newest can still be read.
+      for (long newer = last + 1; rows.isValid() && newer > meta.compact(); rows.prev()) {
+        var version = RowFormat.historyVersion(rows.key(), rows.value());
+        if (version.deleted() && version.mod() < meta.compact()) {
+          break;
+        }
+        if (bytes >= PAGE_BYTES && version.mod() < newer) {
+          response.setMore(true);
+          break;
+        }
+        var kv = source.withValue(version).toKeyValue(request.getKey());
+        response.addVersionsBuilder().setKv(kv).setTimeMillis(timeMillis(version.mod()));
+        bytes += RECORD_HEAP_BYTES + kv.getSerializedSize();
+        newer = version.mod();
+      }
+      RowIterator.check(rows);
+    }
+    return new Outcome.Done(response.build());
+  }
+
+  private long timeMillis(long revision) {
+    var mark =
+        revision > meta.journal().getFirstRevision() && revision >= meta.compact()
+            ? markFrom(revision)
+            : null;
+    return mark == null ? 0 : mark.getTimeMillis();
+  }
+
+  static <M> M parse(Parser<M> parser, byte[] row) {
+    try {
+      return parser.parseFrom(row);
+    } catch (InvalidProtocolBufferException e) {
+      throw new UnknownFormatException("a row of the journal is damaged");
+    }
+  }
+}
