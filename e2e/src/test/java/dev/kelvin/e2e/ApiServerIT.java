@@ -265,7 +265,7 @@ class ApiServerIT {
     return new NamespaceBuilder().withNewMetadata().withName(name).endMetadata().build();
   }
 
-  private static ConfigMap configMap(String namespace, String name) {
+  static ConfigMap configMap(String namespace, String name) {
     return new ConfigMapBuilder()
         .withNewMetadata()
         .withNamespace(namespace)

@@ -4,12 +4,14 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.ExposedPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -19,6 +21,7 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
 import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.utility.DockerImageName;
+import org.testcontainers.utility.MountableFile;
 
 /** Three members of a cluster in containers, without Kubernetes below them. */
 final class Members implements AutoCloseable {
@@ -64,7 +67,30 @@ final class Members implements AutoCloseable {
 
   /** Three of etcd, to compare with. */
   static Members ofEtcd(Network network) {
-    var image = ControlPlane.image("etcd", "quay.io/coreos/etcd:v3.6.7");
+    return ofEtcd(network, (_, _) -> new GenericContainer<>(etcdImage()));
+  }
+
+  /** Three of etcd, on what its own etcdutl makes of a snapshot. */
+  static Members ofEtcd(Network network, Shell shell, Path snapshot) {
+    return ofEtcd(
+        network,
+        (name, all) -> {
+          var data = snapshot.resolveSibling(name);
+          shell.run(
+              "etcdutl snapshot restore '%s' --data-dir '%s' --name %s --initial-advertise-peer-urls http://%3$s:2380 --initial-cluster %s"
+                  .formatted(snapshot, data, name, all));
+          return new GenericContainer<>(etcdImage())
+              .withCopyFileToContainer(MountableFile.forHostPath(data), "/var/lib/etcd");
+        });
+  }
+
+  private static DockerImageName etcdImage() {
+    return ControlPlane.image("etcd", "quay.io/coreos/etcd:v3.6.7");
+  }
+
+  private static Members ofEtcd(
+      Network network, BiFunction<String, String, GenericContainer<?>> container) {
+
     var members = new Members("etcd");
     var all =
         members.names.stream()
@@ -72,7 +98,8 @@ final class Members implements AutoCloseable {
             .collect(Collectors.joining(","));
     members.start(
         name ->
-            new GenericContainer<>(image)
+            container
+                .apply(name, all)
                 .withNetwork(network)
                 .withExposedPorts(CLIENT_PORT)
                 .withCreateContainerCmdModifier(command -> command.withEntrypoint("etcd"))
@@ -125,10 +152,14 @@ final class Members implements AutoCloseable {
     return names.stream().map("http://%s:2379"::formatted).toList();
   }
 
+  /** For clients of this machine. */
+  String endpoints() {
+    return String.join(",", addresses().values());
+  }
+
   /** Asks all that run; it may fail. */
   Shell.Said attempt(Shell shell, String arguments) {
-    return shell.attempt(
-        "etcdctl --endpoints %s %s".formatted(String.join(",", addresses().values()), arguments));
+    return shell.attempt("etcdctl --endpoints %s %s".formatted(endpoints(), arguments));
   }
 
   /** Waits until all hold the same data at one revision. */

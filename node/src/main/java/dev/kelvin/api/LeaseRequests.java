@@ -33,7 +33,7 @@ import java.util.function.Consumer;
  */
 public final class LeaseRequests {
   /** The longest TTL, in seconds, as in etcd. */
-  static final long MAX_TTL = 9_000_000_000L;
+  public static final long MAX_TTL = 9_000_000_000L;
 
   /** The most bytes that one lease takes in the response that lists all leases. */
   private static final long LEASE_LENGTH = 13;

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.kelvin.api.call.Exchange;
 import dev.kelvin.api.check.LeaseQuota;
+import dev.kelvin.auth.AuthChanges;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.history.JournalRecord;
 import dev.kelvin.proto.migration.MigrationStatus;
@@ -18,6 +19,7 @@ import dev.kelvin.store.command.ReplayChecks;
 import dev.kelvin.store.model.Outcome;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Answers the calls of {@code kelvin migrate}, as {@link RequestHandler} does those for keys. */
 @NullMarked
@@ -52,7 +54,7 @@ public final class MigrationRequests {
             .setState(reader.journal().getMigration())
             .setHistory(HistoryRequests.stamped(reader.historyStatus()))
             .setAuthEnabled(reader.auth().enabled())
-            .setMaxLeases(new LeaseQuota(requests.memory()).maxLeases())
+            .setMaxLeases(maxLeases())
             .build());
   }
 
@@ -72,22 +74,40 @@ public final class MigrationRequests {
         reader == null
             ? ApiError.STOPPED
             : ReplayChecks.ofStore(reader.journal(), reader.revision(), reader.leaseCount());
-    if (refusal != null) {
+    if (reader == null || refusal != null) {
       exchange.refuse(refusal);
       return;
     }
     try {
       var request =
           Payloads.parse(ReplayRequest.parser(), UnsafeByteOperations.unsafeWrap(payload));
-      var records = request.getRecordsList();
-      boolean valid =
-          records.size() <= MAX_RECORDS
-              && records.stream().allMatch(entry -> CHANGES.contains(entry.getChangeCase()));
-      long cost = records.stream().anyMatch(JournalRecord::hasEvent) ? payload.length : 0;
+      long cost =
+          request.getRecordsList().stream().anyMatch(JournalRecord::hasEvent) ? payload.length : 0;
       requests.propose(
-          CommandKind.REPLAY, request, payload, valid ? null : ApiError.MALFORMED, cost, exchange);
+          CommandKind.REPLAY, request, payload, fault(request, reader), cost, exchange);
     } catch (InvalidProtocolBufferException e) {
       exchange.refuse(ApiError.UNREADABLE);
     }
+  }
+
+  private @Nullable ApiError fault(ReplayRequest request, Reader reader) {
+    if (request.getRecordsCount() > MAX_RECORDS
+        || !request.getRecordsList().stream()
+            .allMatch(
+                entry ->
+                    CHANGES.contains(entry.getChangeCase())
+                        && entry.getGrant().getTtlSeconds() <= LeaseRequests.MAX_TTL)) {
+      return ApiError.MALFORMED;
+    }
+    var group = ReplayChecks.withPart(reader.journal().getMigration(), request);
+    if (group.getUserBytes() > 0
+        && group.getUserBytes() + reader.auth().encode().length > AuthChanges.MAX_BYTES) {
+      return ApiError.TOO_MANY_USERS;
+    }
+    return group.getLeases() + reader.leaseCount() > maxLeases() ? ApiError.TOO_MANY_LEASES : null;
+  }
+
+  private long maxLeases() {
+    return new LeaseQuota(requests.memory()).maxLeases();
   }
 }

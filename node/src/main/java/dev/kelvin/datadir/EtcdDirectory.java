@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.NullMarked;
@@ -33,7 +35,7 @@ public final class EtcdDirectory {
   private static final Path ORDER = EtcdFile.DATABASE.resolveSibling("restore");
 
   private static final Pattern ORDER_TEXT =
-      Pattern.compile("members=(\\d{1,9})\nbump=(\\d{1,15})\nid=.*\n");
+      Pattern.compile("members=(\\d{1,9})\nbump=(\\d{1,15})\nid=.*\n(?:cluster=(.*)\n)?");
 
   /** Each transaction of etcd changes one of the first two pages. */
   private static final int FINGERPRINT_BYTES = 128 << 10;
@@ -45,7 +47,8 @@ public final class EtcdDirectory {
    *
    * @param unchecked whether a file of etcd may lack a right SHA-256
    */
-  public static void restore(Path directory, Restoration from, int members, boolean unchecked)
+  public static void restore(
+      Path directory, Restoration from, int members, String initialCluster, boolean unchecked)
       throws IOException {
     boolean ofEtcd = EtcdSnapshots.is(from.file());
     if (ofEtcd) {
@@ -73,7 +76,9 @@ public final class EtcdDirectory {
       var order =
           Files.writeString(
               snap.resolve(ORDER.getFileName()),
-              "members=%d\nbump=%d\nid=%016x\n".formatted(members, from.bump(), Ids.random()));
+              "members=%d\nbump=%d\nid=%016x\ncluster=%s\n"
+                  .formatted(
+                      members, from.bump(), Ids.random(), initialCluster.replaceAll("\\s", "")));
       for (var written : List.of(database, order, snap, member)) {
         DataDirectory.sync(written);
       }
@@ -98,8 +103,7 @@ public final class EtcdDirectory {
       if (!found && !hasTraces(directory)) {
         return Optional.empty();
       }
-      // A node whose data was set aside must not bring the old data back.
-      if (isMember(directory) || has(directory, "set-aside-*")) {
+      if (isUsed(directory)) {
         if (found) {
           checkUnchanged(directory);
         }
@@ -116,6 +120,36 @@ public final class EtcdDirectory {
     } catch (IOException e) {
       throw new StartException(EtcdSnapshots.failure(database, e).getMessage(), e);
     }
+  }
+
+  /**
+   * Returns the {@code --initial-cluster} of a restore that waits for its import; or an empty text.
+   */
+  public static String restoredCluster(Path directory) {
+    var database = directory.resolve(EtcdFile.DATABASE);
+    try {
+      if (!Files.isReadable(database) || isUsed(directory)) {
+        return "";
+      }
+      var order = order(directory);
+      if (order.matches()) {
+        return Objects.toString(order.group(3), "");
+      }
+      try (var file = EtcdFile.open(database)) {
+        return EtcdFile.isRestored(database) ? file.initialCluster() : "";
+      }
+    } catch (IOException e) {
+      throw new StartException(EtcdSnapshots.failure(database, e).getMessage(), e);
+    }
+  }
+
+  /** A node whose data was set aside must not bring the old data back. */
+  private static boolean isUsed(Path directory) throws IOException {
+    return isMember(directory) || has(directory, "set-aside-*");
+  }
+
+  private static Matcher order(Path directory) {
+    return ORDER_TEXT.matcher(PrivateFiles.read(directory, ORDER.toString()).orElse(""));
   }
 
   /** Whether there is a folder that is unreadable, half restored, or gone before its import. */
@@ -163,7 +197,7 @@ public final class EtcdDirectory {
 
   private static Restoration read(Path directory, int members) throws IOException {
     var database = directory.resolve(EtcdFile.DATABASE);
-    var order = ORDER_TEXT.matcher(PrivateFiles.read(directory, ORDER.toString()).orElse(""));
+    var order = order(directory);
     long bump = 0;
     int expected;
     if (order.matches()) {

@@ -1,21 +1,24 @@
 package dev.kelvin.migration;
 
+import dev.kelvin.auth.AuthState;
 import dev.kelvin.cli.Exit;
 import dev.kelvin.cli.FailedException;
 import dev.kelvin.cli.Session;
 import dev.kelvin.client.NoEndpointException;
 import dev.kelvin.client.ServerException;
+import dev.kelvin.proto.etcdserverpb.AlarmMember;
 import dev.kelvin.proto.etcdserverpb.AlarmRequest;
-import dev.kelvin.proto.etcdserverpb.AlarmType;
 import dev.kelvin.proto.migration.MigrationPhase;
 import dev.kelvin.proto.migration.MigrationStatus;
 import dev.kelvin.proto.migration.ReplayRequest;
 import dev.kelvin.store.etcd.EtcdFile;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /**
  * Ends a migration, so that at no time both clusters take writes.
@@ -40,6 +43,9 @@ final class Cutover {
   private final Session session;
   private final MigrationStatus status;
   private final long fence;
+
+  /** As they were before the fence. */
+  private AuthState users = AuthState.NONE;
 
   /** Whether Kelvin may have been told to take writes. */
   private boolean opening;
@@ -79,7 +85,7 @@ final class Cutover {
               + (lift() && fences().isEmpty() ? "etcd takes writes again" : WAY_ON));
     }
     session.say(
-        "writes paused for %.1f s. etcd stays fenced: point all clients at Kelvin"
+        "writes paused for %.1f s. etcd stays fenced: point all clients at Kelvin, and stop it"
             .formatted((System.nanoTime() - begin) / 1e9));
   }
 
@@ -87,12 +93,11 @@ final class Cutover {
   private void rehearse() throws IOException {
     target.bind(source);
     try (var file = retried(source::snapshot)) {
-      if (file.alarms().stream()
-          .anyMatch(
-              alarm -> alarm.getAlarm() == AlarmType.CORRUPT && !isOurs(alarm.getMemberID()))) {
-        throw failure(
-            "etcd has an alarm CORRUPT: its members differ, or its data has moved to another cluster. See etcdctl alarm list");
+      if (!fences(file).isEmpty()) {
+        session.say(
+            "etcd is fenced already. Before 3.6, it lets everybody change users then: check them");
       }
+      users = file.users();
       equalize(file, new SnapshotCopy(file, target));
     }
   }
@@ -100,21 +105,27 @@ final class Cutover {
   private void fenceAndOpen() throws IOException {
     unlessLifted(() -> source.alarm(AlarmRequest.AlarmAction.ACTIVATE, fence));
     try (var file = retried(source::snapshot)) {
-      if (file.alarms().stream().noneMatch(alarm -> alarm.getMemberID() == fence)) {
+      if (!fences(file).contains(fence)) {
         throw failure("the snapshot of etcd is older than the fence");
       }
+      if (!Arrays.equals(users.encode(), file.users().encode())) {
+        throw failure(
+            "the users of etcd have changed during the cutover; check them, and repeat it");
+      }
       var copy = new SnapshotCopy(file, target);
-      long revision = equalize(file, copy);
-      if (!fences().contains(fence) || source.header().getRevision() != revision) {
+      var keys = equalize(file, copy);
+      if (!fences().contains(fence)
+          || source.header().getRevision() != keys.revision
+          || !source.refusesWrites()) {
         throw failure("somebody has lifted the fence");
       }
-      unlessLifted(() -> opening = true);
-      retried(() -> open(copy, revision));
+
+      retried(() -> open(copy, keys));
     }
   }
 
-  /** Brings Kelvin to the revision of a snapshot, compares all keys, and returns that revision. */
-  private long equalize(EtcdFile file, SnapshotCopy copy) throws IOException {
+  /** Brings Kelvin to the revision of a snapshot, and compares all keys. */
+  private KeyDigests equalize(EtcdFile file, SnapshotCopy copy) throws IOException {
     var digests = new KeyDigests(file);
     long keys =
         retried(
@@ -126,17 +137,18 @@ final class Cutover {
               return digests.compare(target);
             });
     session.say("all %d keys are equal at revision %d".formatted(keys, digests.revision));
-    return digests.revision;
+    return digests;
   }
 
-  private boolean open(SnapshotCopy copy, long revision) throws IOException {
+  private boolean open(SnapshotCopy copy, KeyDigests keys) throws IOException {
     try {
-      copy.open(revision);
+      copy.open(keys, () -> unlessLifted(() -> opening = true));
     } catch (FailedException e) {
       // The answer to an earlier try may have been lost.
       if (target.phase() != MigrationPhase.DONE) {
         throw e;
       }
+      unlessLifted(() -> opening = true);
     }
     return true;
   }
@@ -183,18 +195,19 @@ final class Cutover {
     if (state.getPhase() == MigrationPhase.DONE) {
       throw failure("Kelvin takes writes already. The way back to etcd is a snapshot of Kelvin");
     }
+    boolean bound = state.getSourceClusterId() != 0;
+    if (bound && source.header().getClusterId() != state.getSourceClusterId()) {
+      throw failure(
+          "--from must name the etcd %x, which this cluster follows"
+              .formatted(state.getSourceClusterId()));
+    }
     if (state.getPhase() != MigrationPhase.ABANDONED) {
       target.send(
           ReplayRequest.newBuilder()
               .setSourceClusterId(state.getSourceClusterId())
               .setEnd(MigrationPhase.ABANDONED));
     }
-    if (state.getSourceClusterId() != 0) {
-      if (source.header().getClusterId() != state.getSourceClusterId()) {
-        throw failure(
-            "no fence was lifted: --from must name the etcd %x"
-                .formatted(state.getSourceClusterId()));
-      }
+    if (bound) {
       fences().forEach(each -> source.alarm(AlarmRequest.AlarmAction.DEACTIVATE, each));
     }
   }
@@ -203,8 +216,21 @@ final class Cutover {
     return source.alarm(AlarmRequest.AlarmAction.GET, 0).stream().filter(this::isOurs).toList();
   }
 
+  /** Returns the fences in a snapshot, which must have no other alarm. */
+  private List<Long> fences(EtcdFile file) throws IOException {
+    for (var alarm : file.alarms()) {
+      if (!isOurs(alarm.getMemberID())) {
+        throw failure(
+            "etcd has an alarm %s, of its own or of another migration: see etcdctl alarm list"
+                .formatted(alarm.getAlarm()));
+      }
+    }
+    return file.alarms().stream().map(AlarmMember::getMemberID).toList();
+  }
+
   private boolean isOurs(long member) {
-    return ((member ^ fence) & CLUSTER_BITS) == 0;
+    return Stream.concat(Stream.of(fence), status.getHistory().getAncestorsList().stream())
+        .anyMatch(id -> ((member ^ id) & CLUSTER_BITS) == 0);
   }
 
   private static FailedException failure(String text) {

@@ -10,6 +10,8 @@ import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.store.etcd.EtcdFile;
 import io.netty.util.collection.LongObjectHashMap;
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The current keys of a snapshot, in some 60 bytes of memory for each. */
@@ -17,18 +19,29 @@ final class KeyDigests {
   private static final HashFunction HASH = Hashing.farmHashFingerprint64();
 
   private final LongObjectHashMap<Long> digests = new LongObjectHashMap<>();
+  private final LongObjectHashMap<Long> leases = new LongObjectHashMap<>();
   final long revision;
 
   KeyDigests(EtcdFile file) throws IOException {
     revision =
         file.versions(
             (key, version) -> {
+              if (version.lease() == 0) {
+                leases.remove(name(key));
+              } else {
+                leases.put(name(key), Long.valueOf(version.lease()));
+              }
               if (version.deleted()) {
                 digests.remove(name(key));
               } else {
                 digests.put(name(key), digest(version.toKeyValue(key)));
               }
             });
+  }
+
+  /** Returns a new set of the leases that these keys name. */
+  Set<Long> leases() {
+    return new HashSet<>(leases.values());
   }
 
   static long name(ByteString key) {

@@ -1,6 +1,7 @@
 package dev.kelvin.migration;
 
-import com.google.common.collect.Lists;
+import dev.kelvin.api.LeaseRequests;
+import dev.kelvin.auth.AuthState;
 import dev.kelvin.cli.Exit;
 import dev.kelvin.cli.FailedException;
 import dev.kelvin.proto.history.Grant;
@@ -13,12 +14,16 @@ import dev.kelvin.store.etcd.EtcdFile;
 import dev.kelvin.store.model.Version;
 import io.netty.util.collection.LongObjectHashMap;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /** Sends Kelvin what it lacks of a snapshot of etcd. */
 final class SnapshotCopy {
   private static final long PROGRESS_CHANGES = 10_000;
-  private static final int USERS_PER_RECORD = 100;
+  private static final int USERS_RECORD_BYTES = 64 << 10;
 
   private final EtcdFile file;
   private final Target target;
@@ -103,30 +108,40 @@ final class SnapshotCopy {
   }
 
   /** Sends leases and users, and has Kelvin take writes. All of that takes effect at once. */
-  void open(long revision) throws IOException {
-    var requests = target.requests(target.status(), () -> revision);
-    var entry = JournalRecord.newBuilder().setRevision(revision);
+  void open(KeyDigests keys, Runnable beforeLastRequest) throws IOException {
+    var requests = target.requests(target.status(), () -> keys.revision);
+    var entry = JournalRecord.newBuilder().setRevision(keys.revision);
     requests.add(entry.setCompactedRevision(file.compactRevision()).build());
-    file.leases(
-        lease ->
+    BiConsumer<Long, Long> grant =
+        (lease, seconds) ->
             requests.add(
-                entry
-                    .setGrant(
-                        Grant.newBuilder().setLease(lease.getId()).setTtlSeconds(lease.getTtl()))
-                    .build()));
-    var users = file.users();
-    for (var some : Lists.partition(users.users(), USERS_PER_RECORD)) {
-      requests.add(
-          entry
-              .setUsers(AuthData.newBuilder().setRevision(users.revision()).addAllUsers(some))
-              .build());
-    }
-    for (var some : Lists.partition(users.roles(), USERS_PER_RECORD)) {
-      requests.add(
-          entry
-              .setUsers(AuthData.newBuilder().setRevision(users.revision()).addAllRoles(some))
-              .build());
-    }
-    requests.finish();
+                entry.setGrant(Grant.newBuilder().setLease(lease).setTtlSeconds(seconds)).build());
+    var lost = keys.leases();
+    file.leases(
+        lease -> {
+          lost.remove(lease.getId());
+          grant.accept(lease.getId(), lease.getTtl());
+        });
+    // As in etcd, the keys of a lost lease stay. Nobody may get them with a new lease of that ID.
+    lost.forEach(lease -> grant.accept(lease, LeaseRequests.MAX_TTL));
+    split(file.users()).forEach(some -> requests.add(entry.setUsers(some).build()));
+    requests.finish(beforeLastRequest);
+  }
+
+  /** Kelvin rebuilds all rights for each record, so they are few. */
+  private static List<AuthData> split(AuthState all) {
+    var records = new ArrayList<AuthData>();
+    Stream.concat(
+            all.users().stream().map(user -> AuthData.newBuilder().addUsers(user)),
+            all.roles().stream().map(role -> AuthData.newBuilder().addRoles(role)))
+        .forEach(
+            one -> {
+              if (!records.isEmpty()
+                  && records.getLast().getSerializedSize() < USERS_RECORD_BYTES) {
+                one.mergeFrom(records.removeLast());
+              }
+              records.add(one.setRevision(all.revision()).build());
+            });
+    return records;
   }
 }

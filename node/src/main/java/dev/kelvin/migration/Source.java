@@ -12,6 +12,7 @@ import dev.kelvin.proto.etcdserverpb.AlarmMember;
 import dev.kelvin.proto.etcdserverpb.AlarmRequest;
 import dev.kelvin.proto.etcdserverpb.AlarmResponse;
 import dev.kelvin.proto.etcdserverpb.AlarmType;
+import dev.kelvin.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
 import dev.kelvin.store.etcd.EtcdFile;
@@ -137,5 +138,21 @@ final class Source {
         .setMemberID(member)
         .setAlarm(AlarmType.CORRUPT)
         .build();
+  }
+
+  /**
+   * Tries a write that cannot change anything. Before etcd 3.6, another alarm can undo a fence that
+   * is still listed.
+   */
+  boolean refusesWrites() {
+    return side.ask(
+        client -> {
+          try {
+            client.call(Method.REVOKE, LeaseRevokeRequest.getDefaultInstance());
+            return false;
+          } catch (ServerException e) {
+            return ApiError.CORRUPT.text().equals(e.getMessage());
+          }
+        });
   }
 }

@@ -117,6 +117,11 @@ public final class SnapshotReplay implements AutoCloseable {
         return;
       }
       if (JournalPositions.isBefore(position, at)) {
+        if (!entry.hasEvent()) {
+          // In a group, the lease of a key's own would exist before the key, and become a shared
+          // one.
+          requests.endRevision();
+        }
         requests.add(entry);
         advance(at);
       }

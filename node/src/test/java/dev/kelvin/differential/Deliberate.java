@@ -51,7 +51,7 @@ enum Deliberate {
   WATCH_RIGHT("a watch ends when its user loses the right to it"),
   RIGHT_FIRST("a client without a right is told so, alarm or not"),
   NO_PASSWORD("a login does not tell that a user has no password"),
-  SNAPSHOT("snapshots have a format of their own"),
+  SNAPSHOT("snapshots have the same keys in other pages"),
   ERROR_FIELDS("errors of the JSON gateway have the fields of earlier releases, too"),
   MESSAGE_SIZE("words for a message that gRPC itself refuses");
 

@@ -110,6 +110,11 @@ class LiveMigrationIT {
     startBoth();
     MigrationIT.write(etcd, requests);
     var first = follow();
+    assertTrue(
+        KelvinCommand.of(node)
+            .run("snapshot", "save", dir + "/half.db")
+            .err()
+            .contains("take a snapshot of etcd"));
     assertRefusesWrites(node, ApiError.MIGRATING);
     putLongKeys();
     etcd.kv().deleteRange(Feed.delete("long/", "long0"));
@@ -167,6 +172,21 @@ class LiveMigrationIT {
     assertEquals(4, etcd.kv().put(Feed.put("k", "taken again")).getHeader().getRevision());
     migrate("cutover", 1, "was abandoned");
     assertRefusesWrites(node, ApiError.MIGRATING);
+  }
+
+  @Test
+  void aCutoverThatFailsBehindItsFenceLiftsIt() throws Exception {
+    etcd.start(EtcdProcess.initialCluster(List.of(etcd))).awaitServing();
+    node.start("--bootstrap", "--max-request-bytes=64KiB").awaitReady();
+    var etcdctl = new Etcdctl(etcd.clientAddress());
+    etcdctl.ok("role", "add", "large");
+    etcdctl.ok("role", "grant-permission", "large", "read", "k".repeat(100_000));
+    follow();
+    migrate("cutover", 1, "--max-request-bytes than etcd has. etcd takes writes again");
+    etcd.kv().put(Feed.put("k", "v"));
+    awaitEqualRevisions();
+    etcdctl.ok("role", "delete", "large");
+    migrate("cutover", 0, "all 1 keys are equal");
   }
 
   @Test

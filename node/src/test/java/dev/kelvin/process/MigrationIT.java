@@ -181,7 +181,10 @@ class MigrationIT {
       var nodes = List.of(a, b, c);
       restore(tool, "snapshot.db --bump-revision 1000 --mark-compacted", nodes);
       assertRefuses(a, "is for a cluster of 3", "--bootstrap");
-      nodes.forEach(node -> node.start(EtcdProcess.initialCluster(nodes)));
+      // As in the manifests of kubeadm, each knows only those that were there before it.
+      a.start(EtcdProcess.initialCluster(List.of(a)));
+      b.start("--join=" + a.peerAddress());
+      c.start("--join=" + a.peerAddress() + "," + b.peerAddress());
       nodes.forEach(
           node -> node.await("a voter", Duration.ofMinutes(1), () -> node.inState(State.VOTER)));
       leave(c, back, "--user root:secret");

@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kelvin.auth.Users;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.care.SwitchFormatRequest;
+import dev.kelvin.proto.etcdserverpb.AlarmRequest;
+import dev.kelvin.proto.etcdserverpb.AlarmType;
 import dev.kelvin.proto.etcdserverpb.HashKVRequest;
 import dev.kelvin.proto.etcdserverpb.HashKVResponse;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
@@ -124,7 +126,8 @@ class JournalTest {
         store.leases().stream()
             .map(lease -> store.leaseKeys(lease.id()))
             .collect(Collectors.toSet()),
-        store.auth().roles());
+        store.auth().roles(),
+        store.alarms());
   }
 
   private void write(Random random, RandomRequests requests) {
@@ -136,6 +139,7 @@ class JournalTest {
                       9,
                       PutRequest.newBuilder()
                           .setKey(requests.key())
+                          .setValue(Feed.bytes("v".repeat(random.nextInt(4) == 0 ? 600_000 : 1)))
                           .setLease(requests.lease())
                           .build())
                   .encode());
@@ -190,10 +194,15 @@ class JournalTest {
   }
 
   @Test
-  void aSnapshotInEtcdsFormatKeepsKeysWithATtlAndNothingCompacted() throws Exception {
+  void aSnapshotInEtcdsFormatKeepsKeysWithATtlAndAlarmsButNothingCompacted() throws Exception {
     feed.run(Feed.put("k", "a compacted secret"));
     feed.run(CommandKind.TIMED_PUT, new PutWithTtl(9, Feed.put("k", "v", 5)).encode());
     feed.run(Feed.compaction(3));
+    feed.run(
+        AlarmRequest.newBuilder()
+            .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+            .setAlarm(AlarmType.CORRUPT)
+            .build());
     var file = save(SnapshotExport.Format.ETCD);
     assertFalse(Files.readString(file, StandardCharsets.ISO_8859_1).contains("secret"));
     try (var restored = SnapshotReplay.open(file, Files.createDirectory(dir.resolve("work")))) {

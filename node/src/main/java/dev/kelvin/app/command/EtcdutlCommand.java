@@ -33,10 +33,7 @@ final class EtcdutlCommand {
   private static final Option NAME =
       Option.value("--name", "NAME", "default", "The name of this member.");
   private static final Option CLUSTER =
-      Option.value(
-          "--initial-cluster",
-          "NAME=URL,...",
-          "All members. Start the nodes with the same list. Default: only this one.");
+      Option.value("--initial-cluster", "NAME=URL,...", "All members. Default: only this one.");
   private static final Option BUMP =
       Option.value("--bump-revision", "NUMBER", "0", "Revisions to skip. Needs --mark-compacted.");
   private static final Option MARK =
@@ -144,6 +141,7 @@ final class EtcdutlCommand {
           new Restoration(
               Path.of(given.parameter(0)), given.number(BUMP.name()), given.flag(MARK.name())),
           members(given, name),
+          String.join(",", given.list(CLUSTER.name())),
           given.flag(UNCHECKED.name()));
     } catch (IllegalArgumentException e) {
       throw new UsageException(e.getMessage());

@@ -49,17 +49,17 @@ public record InitialCluster(Address self, List<Address> others) {
   }
 
   /** Whether this node is the whole cluster. */
-  boolean isAlone() {
+  public boolean isAlone() {
     return others.isEmpty();
   }
 
   /** Returns the nodes that this one joins; empty if it founds the cluster. */
-  List<Address> toJoin() {
+  public List<Address> toJoin() {
     return founds() ? List.of() : others;
   }
 
   /** Returns the nodes for which this one founds the cluster; empty if another one founds it. */
-  List<Address> toFoundFor() {
+  public List<Address> toFoundFor() {
     return founds() ? others : List.of();
   }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.kelvin.admin.ForcedRecovery;
 import dev.kelvin.app.logging.LogOutput;
 import dev.kelvin.app.options.Address;
+import dev.kelvin.app.options.InitialCluster;
 import dev.kelvin.app.options.Options;
 import dev.kelvin.app.options.ServerOption;
 import dev.kelvin.commandline.Version;
@@ -29,19 +30,23 @@ public final class NodeStarter {
   public static NodeFactory factory() {
     return options -> {
       // First, because an etcd keeps its certificates where this node would write its own.
+      var restored = restoredCluster(options);
       var restoration =
-          EtcdDirectory.toImport(options.dataDir(), newMembers(options)).or(options::restoration);
+          EtcdDirectory.toImport(
+                  options.dataDir(),
+                  restored.map(cluster -> 1 + cluster.others().size()).orElse(newMembers(options)))
+              .or(options::restoration);
       var tls = TlsOfPorts.open(options);
       var started = new CompletableFuture<NodeRuntime>();
       var authenticator = authenticator(options, () -> started.join().tokenSecret());
       if (options.forceNewCluster()) {
-        ForcedRecovery.prepare(config(options, tls, restoration));
+        ForcedRecovery.prepare(config(options, tls, restoration, restored));
       }
       // A replica that cannot continue must end at once, because its state may be wrong from now
       // on.
       var node =
           NodeRuntime.start(
-              config(options, tls, restoration),
+              config(options, tls, restoration, restored),
               authenticator,
               _ -> {
                 LogOutput.drain();
@@ -97,6 +102,14 @@ public final class NodeStarter {
     }
   }
 
+  /** As in etcd, the members of a restore count, whatever list the node was first started with. */
+  private static Optional<InitialCluster> restoredCluster(Options options) {
+    var members = options.bootstrap() ? "" : EtcdDirectory.restoredCluster(options.dataDir());
+    boolean named = ("," + members).contains("," + options.name() + "=");
+    return InitialCluster.parse(named ? members : "", options.name())
+        .filter(cluster -> !cluster.isAlone());
+  }
+
   /** The size of the new, empty cluster that the options describe; 0 for none. */
   private static int newMembers(Options options) {
     int others = options.join().size() + options.initialMembers().size();
@@ -105,17 +118,21 @@ public final class NodeStarter {
   }
 
   private static NodeConfig config(
-      Options options, TlsOfPorts tls, Optional<Restoration> restoration) {
+      Options options,
+      TlsOfPorts tls,
+      Optional<Restoration> restoration,
+      Optional<InitialCluster> restored) {
     return new NodeConfig(
         options.name(),
         Version.KELVIN,
         options.dataDir(),
         peerAddresses(options.listenAddresses().peers()),
         options.advertisedAddresses(),
-        options.bootstrap()
-            || options.singleNode() && !DataDirectory.holdsMember(options.dataDir()),
-        peerAddresses(options.join()),
-        peerAddresses(options.initialMembers()),
+        restored.isEmpty()
+            && (options.bootstrap()
+                || options.singleNode() && !DataDirectory.holdsMember(options.dataDir())),
+        peerAddresses(restored.map(InitialCluster::toJoin).orElse(options.join())),
+        peerAddresses(restored.map(InitialCluster::toFoundFor).orElse(options.initialMembers())),
         options.replication(),
         options.storage(),
         options.autoCompaction(),

@@ -24,8 +24,6 @@ public final class Alarms {
    */
   public static final byte[] ROW = RowFormat.meta("alarms");
 
-  static final Alarms NONE = new Alarms(List.of());
-
   /**
    * Limit on the number of alarms. More can only be a client's mistake, because there are two types
    * and few members.
@@ -36,18 +34,20 @@ public final class Alarms {
       Comparator.<Alarm, Long>comparing(Alarm::member, Long::compareUnsigned)
           .thenComparing(Alarm::type);
 
+  static final Alarms NONE = new Alarms(List.of());
+
   private final List<Alarm> standing;
   private final boolean noSpace;
   private final boolean corrupt;
 
-  private Alarms(List<Alarm> standing) {
-    this.standing = List.copyOf(standing);
+  public Alarms(List<Alarm> standing) {
+    this.standing = standing.stream().sorted(ORDER).toList();
     noSpace = standing.stream().anyMatch(alarm -> alarm.type() == Alarm.NOSPACE);
     corrupt = standing.stream().anyMatch(alarm -> alarm.type() == Alarm.CORRUPT);
   }
 
   /** Sorted by member ID, then by type. */
-  List<Alarm> list() {
+  public List<Alarm> list() {
     return standing;
   }
 
@@ -61,7 +61,6 @@ public final class Alarms {
     }
     var more = new ArrayList<>(standing);
     more.add(alarm);
-    more.sort(ORDER);
     return new Alarms(more);
   }
 
@@ -83,8 +82,8 @@ public final class Alarms {
 
   static boolean changes(Command command) throws InvalidProtocolBufferException {
     return switch (command.kind()) {
-      case PUT, TIMED_PUT, DELETE_RANGE, COMPACT, LEASE_GRANT, LEASE_REVOKE, LEASE_EXPIRE, REPLAY ->
-          true;
+      case PUT, TIMED_PUT, DELETE_RANGE, COMPACT, LEASE_GRANT, LEASE_REVOKE, LEASE_EXPIRE -> true;
+      case REPLAY -> GrowthCheck.adds(command);
       case TXN -> !ReadOnlyTxn.onlyReads(Payloads.parse(TxnRequest.parser(), command.payload()));
       case LEASE_CHECKPOINT, ALARM, MEMBER, AUTH, FORMAT, MARK, HOLD -> false;
     };

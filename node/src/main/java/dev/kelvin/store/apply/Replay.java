@@ -55,13 +55,16 @@ final class Replay {
             .setSourceClusterId(request.getSourceClusterId())
             .setSourceRevision(Math.max(before.getSourceRevision(), request.getSourceRevision()));
     if (request.getGroup() == 0) {
+      if (request.getRecordsCount() > 0 || request.getEnd() != MigrationPhase.NONE) {
+        dropGroup(next);
+      }
       request.getRecordsList().forEach(this::write);
     } else if (request.getRecordsCount() > 0) {
       if (request.getPart() == 0) {
         dropGroup(next);
       }
       rows.put(part(request.getPart()), request.toByteArray());
-      next.setGroup(request.getGroup()).setParts(request.getPart() + 1);
+      next.mergeFrom(ReplayChecks.withPart(before, request));
     } else {
       // A large command begins a batch, so the database has all parts.
       state.admit(Integer.MAX_VALUE);
@@ -83,7 +86,7 @@ final class Replay {
     for (int part = 0; part < migration.getParts(); part++) {
       rows.delete(part(part));
     }
-    migration.clearGroup().clearParts();
+    migration.clearGroup().clearParts().clearLeases().clearUserBytes();
   }
 
   private void write(JournalRecord entry) {

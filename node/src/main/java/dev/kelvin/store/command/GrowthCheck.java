@@ -3,7 +3,6 @@ package dev.kelvin.store.command;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
-import dev.kelvin.proto.history.JournalRecord;
 import dev.kelvin.proto.migration.ReplayRequest;
 import dev.kelvin.store.model.UnknownFormatException;
 import java.util.List;
@@ -35,7 +34,7 @@ public final class GrowthCheck {
       case PUT, TIMED_PUT, LEASE_GRANT -> true;
       case REPLAY ->
           Payloads.parse(ReplayRequest.parser(), command.payload()).getRecordsList().stream()
-              .anyMatch(JournalRecord::hasEvent);
+              .anyMatch(entry -> !entry.hasCompactedRevision());
       case TXN -> adds(Payloads.parse(TxnRequest.parser(), command.payload()));
       case DELETE_RANGE,
           COMPACT,

@@ -81,4 +81,18 @@ public final class ReplayChecks {
       default -> true;
     };
   }
+
+  /** Returns what waits in a group once it has this request. */
+  public static MigrationState withPart(MigrationState before, ReplayRequest request) {
+    var group = request.getPart() == 0 ? MigrationState.getDefaultInstance() : before;
+    var records = request.getRecordsList();
+    return MigrationState.newBuilder()
+        .setGroup(request.getGroup())
+        .setParts(request.getPart() + 1)
+        .setLeases(group.getLeases() + records.stream().filter(JournalRecord::hasGrant).count())
+        .setUserBytes(
+            group.getUserBytes()
+                + records.stream().mapToLong(entry -> entry.getUsers().getSerializedSize()).sum())
+        .build();
+  }
 }

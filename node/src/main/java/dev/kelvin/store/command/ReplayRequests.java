@@ -62,7 +62,7 @@ public final class ReplayRequests {
   /** Says that the last revision has no further events. */
   public void endRevision() {
     if (parts > 0) {
-      endGroup(MigrationPhase.NONE);
+      endGroup();
       return;
     }
     if (wholeBytes + openBytes > MAX_BYTES) {
@@ -85,14 +85,20 @@ public final class ReplayRequests {
   }
 
   /** Ends the migration, together with the records of the last revision. There must be one. */
-  public void finish() {
-    endGroup(MigrationPhase.DONE);
+  public void finish(Runnable beforeLastRequest) {
+    sendPart();
+    beforeLastRequest.run();
+    receiver.accept(groupEnd().setEnd(MigrationPhase.DONE));
   }
 
-  private void endGroup(MigrationPhase end) {
+  private ReplayRequest.Builder groupEnd() {
+    return request().setGroup(group).setPart(parts);
+  }
+
+  private void endGroup() {
     long revision = open.getLast().getRevision();
     sendPart();
-    receiver.accept(request().setGroup(group).setPart(parts).setEnd(end));
+    receiver.accept(groupEnd());
     sentRevision = Math.max(sentRevision, revision);
     parts = 0;
   }

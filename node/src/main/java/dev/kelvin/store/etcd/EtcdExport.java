@@ -5,6 +5,7 @@ import dev.kelvin.auth.AuthState;
 import dev.kelvin.proto.etcdfiles.Origin;
 import dev.kelvin.proto.etcdfiles.StoredLease;
 import dev.kelvin.proto.mvccpb.KeyValue;
+import dev.kelvin.store.apply.Alarms;
 import dev.kelvin.store.model.SnapshotContent;
 import dev.kelvin.store.rocks.AuthRow;
 import dev.kelvin.store.rocks.Database;
@@ -46,6 +47,7 @@ public final class EtcdExport implements SnapshotContent {
   private final RocksIterator events;
   private final Meta meta;
   private final AuthState users;
+  private final List<byte[]> alarms;
   private final boolean hasCompactedRows;
   private final long bytes;
   private final Pass output;
@@ -74,6 +76,11 @@ public final class EtcdExport implements SnapshotContent {
                   own(new ReadOptions().setFillCache(false).setReadaheadSize(READ_AHEAD_BYTES))));
       meta = Meta.decode(db.get(Meta.ROW));
       users = AuthRow.decode(db.get(AuthRow.KEY));
+      alarms =
+          Alarms.decode(db.get(Alarms.ROW)).list().stream()
+              .map(alarm -> alarm.toMember().toByteArray())
+              .sorted(Arrays::compareUnsigned)
+              .toList();
       hasCompactedRows = GarbageCollector.done(db.get(GarbageCollector.ROW)) < meta.compact();
       var counting = new Pass(new BoltWriter(null), origin);
       while (counting.step()) {
@@ -158,6 +165,9 @@ public final class EtcdExport implements SnapshotContent {
         }
       }
       bolt.bucket(EtcdFile.ORIGIN).put(EtcdFile.ORIGIN, origin.toByteArray());
+      for (var alarm : alarms) {
+        bolt.bucket(EtcdFile.ALARMS).put(alarm, new byte[0]);
+      }
       EtcdUsers.write(users, bolt);
       rows.seek(RowFormat.lease(0));
       events.seekToFirst();

@@ -5,9 +5,11 @@ import com.google.common.io.MoreFiles;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.util.JsonFormat;
 import dev.kelvin.auth.AuthState;
 import dev.kelvin.proto.etcdfiles.Origin;
 import dev.kelvin.proto.etcdfiles.StoredLease;
+import dev.kelvin.proto.etcdfiles.StoredMember;
 import dev.kelvin.proto.etcdserverpb.AlarmMember;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.store.command.Payloads;
@@ -27,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -145,6 +148,21 @@ public final class EtcdFile implements AutoCloseable {
           }
         });
     return 1;
+  }
+
+  /** Returns the members as the flag {@code --initial-cluster} has them. */
+  public String initialCluster() throws IOException {
+    var list = new StringJoiner(",");
+    bolt.scan(
+        "members",
+        (_, value) -> {
+          var member = StoredMember.newBuilder();
+          JsonFormat.parser()
+              .ignoringUnknownFields()
+              .merge(new String(value, StandardCharsets.UTF_8), member);
+          member.getPeerUrlsList().forEach(url -> list.add(member.getName() + "=" + url));
+        });
+    return list.toString();
   }
 
   /** Whether etcd's etcdutl has made a database, and no etcd has run on it. */

@@ -2,6 +2,8 @@ package dev.kelvin.store.etcd;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.proto.etcdfiles.StoredLease;
+import dev.kelvin.store.apply.Alarms;
+import dev.kelvin.store.model.Alarm;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Lease;
@@ -83,6 +85,15 @@ public final class EtcdImport {
             users.used(),
             Journals.NONE);
     batch.put(Meta.ROW, meta.encode());
+    if (ofKelvin) {
+      batch.put(
+          Alarms.ROW,
+          new Alarms(
+                  file.alarms().stream()
+                      .map(alarm -> new Alarm(alarm.getMemberID(), alarm.getAlarmValue()))
+                      .toList())
+              .encode());
+    }
     if (users.used()) {
       batch.put(AuthRow.KEY, users.encode());
     }

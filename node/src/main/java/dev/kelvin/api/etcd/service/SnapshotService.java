@@ -48,6 +48,10 @@ public final class SnapshotService implements AutoCloseable {
           UNAVAILABLE,
           "kelvin: this node is joining its cluster and does not have the data yet; ask another member");
 
+  private static final ApiError COPY =
+      ApiError.failedPrecondition(
+          "this cluster lacks etcd's leases and users until kelvin migrate cutover; take a snapshot of etcd");
+
   /** Kelvin's own error, because etcd has no such limit. */
   static final ApiError TOO_MANY =
       new ApiError(
@@ -95,6 +99,10 @@ public final class SnapshotService implements AutoCloseable {
     }
     if (error == null && node.member().filter(m -> m.replica().diskTrouble().hangs()).isPresent()) {
       error = ApiError.DISK_HANGS;
+    }
+    if (error == null
+        && node.member().filter(m -> Journals.isCopy(m.reader().journal())).isPresent()) {
+      error = COPY;
     }
     if (error == null && !places.tryAcquire()) {
       error = TOO_MANY;

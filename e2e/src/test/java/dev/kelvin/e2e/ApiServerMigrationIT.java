@@ -1,0 +1,125 @@
+package dev.kelvin.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.testcontainers.DockerClientFactory;
+import org.testcontainers.containers.Network;
+
+/**
+ * The objects of a Kubernetes API server move from etcd to Kelvin while a client writes, and back.
+ */
+@Tag(Kubernetes.BEFORE_SHARED)
+class ApiServerMigrationIT {
+  private static final int OBJECTS = 10_000;
+  private static final Duration COMPACTION = Duration.ofSeconds(10);
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  @TempDir Path dir;
+
+  /** The resource version with which each object was acknowledged. */
+  private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
+
+  private final AtomicInteger names = new AtomicInteger();
+  private final Shell shell = new Shell(Path.of("/dev/null"));
+
+  @Test
+  void noAcknowledgedWriteIsLostAndResourceVersionsStay() throws Exception {
+    Assumptions.assumeTrue(
+        DockerClientFactory.instance().isDockerAvailable(), "starts its programs in Docker");
+    Assumptions.assumeTrue(shell.attempt("etcdutl version").exit() == 0, "needs etcdutl");
+    var snapshot = dir.resolve("kelvin.db");
+    try (var network = Network.newNetwork()) {
+      try (var kelvin = Members.ofKelvin(network)) {
+        migrate(network, kelvin);
+        checkAndWrite(network, kelvin);
+        kelvin.awaitEqualHashes(shell);
+        shell.run(
+            "etcdctl --endpoints %s snapshot save '%s'"
+                .formatted(kelvin.endpoints().replaceFirst(",.*", ""), snapshot));
+      }
+      try (var etcd = Members.ofEtcd(network, shell, snapshot)) {
+        checkAndWrite(network, etcd);
+      }
+    }
+  }
+
+  private void migrate(Network network, Members kelvin) throws Exception {
+    try (var etcd = Members.ofEtcd(network);
+        var plane = new ControlPlane(network, etcd.urls(), COMPACTION)) {
+      var client = plane.kubernetes().client();
+      Parallel.run(16, OBJECTS, _ -> create(client));
+      var migrate =
+          "bin/kelvin migrate %%s --timeout 20s --endpoints %s --from %s"
+              .formatted(kelvin.endpoints(), etcd.endpoints());
+      var writer =
+          CompletableFuture.runAsync(
+              () -> {
+                while (true) {
+                  create(client);
+                }
+              },
+              Thread.ofPlatform().daemon()::start);
+      try (var follower = shell.start(migrate.formatted("follow"))) {
+        var later = "/registry/configmaps/default/object-" + (names.get() + 1000);
+        Await.until(
+            "Kelvin follows",
+            PATIENCE,
+            () -> kelvin.attempt(shell, "get --keys-only " + later).output(),
+            keys -> keys.contains(later));
+        assertFalse(writer.isDone(), writer::toString);
+        System.out.print(shell.run(migrate.formatted("cutover")));
+        assertEquals(0, follower.process().onExit().get(1, TimeUnit.MINUTES).exitValue());
+      }
+      var refusal = assertThrows(ExecutionException.class, () -> writer.get(2, TimeUnit.MINUTES));
+      assertTrue(refusal.getMessage().contains("corrupt cluster"), refusal::toString);
+    }
+  }
+
+  private void checkAndWrite(Network network, Members store) throws IOException {
+    try (var plane = new ControlPlane(network, store.urls(), COMPACTION)) {
+      var client = plane.kubernetes().client();
+      var lost = new HashMap<>(acknowledged);
+      client
+          .configMaps()
+          .inNamespace("default")
+          .list()
+          .getItems()
+          .forEach(
+              object ->
+                  lost.remove(
+                      object.getMetadata().getName(), object.getMetadata().getResourceVersion()));
+      assertEquals(Map.of(), lost);
+      long highest = acknowledged.values().stream().mapToLong(Long::parseLong).max().orElseThrow();
+      Parallel.run(8, 200, _ -> assertTrue(create(client) > highest));
+    }
+  }
+
+  /** Returns the resource version. */
+  private long create(KubernetesClient client) {
+    var made =
+        client
+            .resource(ApiServerIT.configMap("default", "object-" + names.incrementAndGet()))
+            .create()
+            .getMetadata();
+    acknowledged.put(made.getName(), made.getResourceVersion());
+    return Long.parseLong(made.getResourceVersion());
+  }
+}
