@@ -55,7 +55,7 @@ final class History {
     return shown == 0 ? Exit.NOT_FOUND : Exit.OK;
   }
 
-  private static VersionsResponse page(VersionsRequest request, Client client) {
+  static VersionsResponse page(VersionsRequest request, Client client) {
     try {
       return client.call(HistoryMethods.VERSIONS, request);
     } catch (ServerException e) {
@@ -64,7 +64,7 @@ final class History {
             Exit.FAILURE,
             "the release of "
                 + client.endpoint()
-                + " cannot list versions; use kelvin watch KEY --rev REVISION");
+                + " cannot list the versions of a key; upgrade the node");
       }
       throw e;
     }

@@ -4,13 +4,13 @@ import com.google.protobuf.ByteString;
 import dev.kelvin.client.Method;
 import dev.kelvin.client.NoEndpointException;
 import dev.kelvin.client.ServerException;
-import dev.kelvin.client.UnknownOutcomeException;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import dev.kelvin.proto.etcdserverpb.TxnResponse;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -105,19 +105,22 @@ public final class PrefixRestore {
     preview.printSummary(revision, sourceRevision);
     session.out().flush();
     var howToWrite = "--yes --preview-revision " + revision;
+    if (preview.writes() == 0) {
+      return Exit.OK;
+    }
     if (dryRun) {
-      if (!session.json() && preview.writes() > 0) {
+      if (!session.json()) {
         session.println("To write this, replace --dry-run with " + howToWrite);
       }
       return Exit.OK;
     }
-    var writer = new RestoreWriter(session, leases, maxOperations, preview, revision);
-    if (preview.writes() > 0) {
-      checkPermission();
-      confirm(preview, howToWrite);
+    checkPermission();
+    confirm(preview, howToWrite);
+    try (var deletions = new LaterDeletions(session, range, revision)) {
+      var writer = new RestoreWriter(session, leases, deletions, maxOperations, preview, revision);
+      write(previewed, source, writer);
+      writer.report();
     }
-    write(previewed, source, writer);
-    writer.report();
     return Exit.OK;
   }
 
@@ -140,10 +143,10 @@ public final class PrefixRestore {
     var all = DeleteRangeRequest.newBuilder().setKey(range.key()).setRangeEnd(range.end());
     var probe =
         TxnRequest.newBuilder().addFailure(RequestOp.newBuilder().setRequestDeleteRange(all));
+    var repeatable =
+        new Method<TxnRequest, TxnResponse>(Method.TXN.path(), Method.TXN.answer(), true, true);
     try {
-      session
-          .client()
-          .call(new Method<>(Method.TXN.path(), Method.TXN.answer(), true, true), probe.build());
+      session.client().call(repeatable, probe.build());
     } catch (ServerException e) {
       if (e.code() == ServerException.PERMISSION_DENIED) {
         throw new FailedException(
@@ -162,7 +165,7 @@ public final class PrefixRestore {
       throw writer.stopped(e.exit(), String.valueOf(e.getMessage()));
     } catch (NoEndpointException e) {
       throw writer.stopped(Exit.NO_ENDPOINT, String.valueOf(e.getMessage()));
-    } catch (ServerException | UnknownOutcomeException | IOException e) {
+    } catch (ServerException | IOException e) {
       throw writer.stopped(Exit.FAILURE, String.valueOf(e.getMessage()));
     } finally {
       session.progress("");

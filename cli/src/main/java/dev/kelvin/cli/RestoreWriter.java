@@ -1,6 +1,5 @@
 package dev.kelvin.cli;
 
-import dev.kelvin.client.HistoryMethods;
 import dev.kelvin.client.Method;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.client.UnknownOutcomeException;
@@ -11,8 +10,6 @@ import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
-import dev.kelvin.proto.history.TimedVersion;
-import dev.kelvin.proto.history.VersionsRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +24,7 @@ final class RestoreWriter implements Change.Sink {
 
   private final Session session;
   private final EndedLeases leases;
+  private final LaterDeletions deletions;
   private final TransactionSizes sizes;
   private final RestorePreview preview;
   private final long previewRevision;
@@ -43,11 +41,13 @@ final class RestoreWriter implements Change.Sink {
   RestoreWriter(
       Session session,
       EndedLeases leases,
+      LaterDeletions deletions,
       int maxOperations,
       RestorePreview preview,
       long previewRevision) {
     this.session = session;
     this.leases = leases;
+    this.deletions = deletions;
     this.preview = preview;
     this.previewRevision = previewRevision;
     sizes = new TransactionSizes(maxOperations);
@@ -84,11 +84,16 @@ final class RestoreWriter implements Change.Sink {
 
   /** Returns whether the batch is known to be written. */
   private boolean send() throws IOException {
+    deletions.catchUp(batch.getFirst().key());
+    if (batch.stream().anyMatch(this::isDeletedAgain)) {
+      return false;
+    }
     try {
       return session.client().call(Method.TXN, transaction()).getSucceeded();
     } catch (UnknownOutcomeException e) {
       if (++unanswered == MAX_UNANSWERED) {
-        throw e;
+        throw new FailedException(
+            Exit.UNKNOWN_OUTCOME, session.client().endpoint() + " did not confirm a write");
       }
       session.client().moveOn();
     } catch (ServerException e) {
@@ -157,15 +162,8 @@ final class RestoreWriter implements Change.Sink {
     }
   }
 
-  /** A transaction without an answer may have created a key that a client has deleted by now. */
   private boolean isDeletedAgain(Change change) {
-    if (unanswered == 0 || !change.creates()) {
-      return false;
-    }
-    var request = VersionsRequest.newBuilder().setKey(change.key()).build();
-    return session.client().call(HistoryMethods.VERSIONS, request).getVersionsList().stream()
-        .map(TimedVersion::getKv)
-        .anyMatch(kv -> kv.getVersion() == 0 && kv.getModRevision() > previewRevision);
+    return change.creates() && deletions.contains(change.key());
   }
 
   private void skip(Change change, String reason) throws IOException {
@@ -218,11 +216,8 @@ final class RestoreWriter implements Change.Sink {
     if (conflicts > 0) {
       throw new FailedException(
           Exit.COMPARE_FAILED,
-          "%s changed since the preview, so %s not restored; a new preview shows what differs now"
-              .formatted(
-                  RestorePreview.keys(conflicts),
-                  RestorePreview.keys(preview.writes() - restored)
-                      + (preview.writes() - restored == 1 ? " is" : " are")));
+          RestorePreview.keys(conflicts)
+              + " changed since the preview; a new preview shows what still differs");
     }
   }
 }
