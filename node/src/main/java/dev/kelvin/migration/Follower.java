@@ -69,7 +69,7 @@ final class Follower {
       return true;
     }
     try {
-      if (needsSnapshot(target.status())) {
+      if (needsSnapshot(target.bind(source))) {
         copy();
       }
       watch(target.bind(source));
@@ -82,11 +82,9 @@ final class Follower {
   }
 
   private boolean needsSnapshot(MigrationStatus status) {
-    if (status.getState().getPhase() == MigrationPhase.NONE) {
-      return true;
-    }
+    
     long revision = Target.revision(status);
-    return target.bind(source).getState().getSourceRevision() - revision > MAX_WATCHED_LAG
+    return revision == 1 || status.getState().getSourceRevision() - revision > MAX_WATCHED_LAG
         || source.isCompacted(revision);
   }
 
