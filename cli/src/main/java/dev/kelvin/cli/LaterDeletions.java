@@ -58,7 +58,9 @@ final class LaterDeletions implements AutoCloseable {
     currentRevision = Revisions.current(session, range);
     long deadlineNanos = System.nanoTime() + session.timeout().toNanos();
     int failures = 0;
-    while (watchedRevision < currentRevision && failures < TRIES && System.nanoTime() < deadlineNanos) {
+    while (watchedRevision < currentRevision
+        && failures < TRIES
+        && System.nanoTime() < deadlineNanos) {
       try {
         poll(firstKey);
       } catch (IOException | ServerException e) {

@@ -15,6 +15,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
@@ -51,7 +52,11 @@ final class LossyProxy extends HandlerRegistry implements AutoCloseable {
     this.node = node;
     this.method = method;
     this.loses = loses;
-    server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0)).fallbackHandlerRegistry(this).build().start();
+    server =
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            .fallbackHandlerRegistry(this)
+            .build()
+            .start();
   }
 
   String address() {
@@ -60,7 +65,11 @@ final class LossyProxy extends HandlerRegistry implements AutoCloseable {
 
   @Override
   public ServerMethodDefinition<?, ?> lookupMethod(String name, String authority) {
-    var descriptor = MethodDescriptor.newBuilder(BYTES, BYTES).setFullMethodName(name).setType(MethodDescriptor.MethodType.UNKNOWN).build();
+    var descriptor =
+        MethodDescriptor.newBuilder(BYTES, BYTES)
+            .setFullMethodName(name)
+            .setType(MethodDescriptor.MethodType.UNKNOWN)
+            .build();
     return ServerMethodDefinition.create(descriptor, (call, _) -> forward(call));
   }
 
@@ -73,7 +82,10 @@ final class LossyProxy extends HandlerRegistry implements AutoCloseable {
 
           @Override
           public void onMessage(byte[] message) {
-            lost = lost || (method.equals(call.getMethodDescriptor().getBareMethodName()) && loses.test(responses.incrementAndGet()));
+            lost =
+                lost
+                    || (method.equals(call.getMethodDescriptor().getBareMethodName())
+                        && loses.test(responses.incrementAndGet()));
             if (lost) {
               forwarded.cancel("lost", null);
             } else {

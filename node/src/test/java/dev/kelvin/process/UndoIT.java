@@ -58,7 +58,14 @@ class UndoIT {
   /** Runs a command in this process, and checks its exit code and parts of its output. */
   private static String kelvin(int exit, String line, String... parts) {
     var out = new ByteArrayOutputStream();
-    int actual = Main.run(Commands.KELVIN, line.split(" "), Map.of("KELVIN_ENDPOINTS", node.clientAddress()), InputStream.nullInputStream(), out, new PrintStream(out, true, UTF_8));
+    int actual =
+        Main.run(
+            Commands.KELVIN,
+            line.split(" "),
+            Map.of("KELVIN_ENDPOINTS", node.clientAddress()),
+            InputStream.nullInputStream(),
+            out,
+            new PrintStream(out, true, UTF_8));
     var text = out.toString(UTF_8);
     assertEquals(exit, actual, text);
     for (var part : parts) {
@@ -79,7 +86,10 @@ class UndoIT {
   private static void fill(String prefix, int count, String padding) {
     var txn = TxnRequest.newBuilder();
     for (int i = 1; i <= count; i++) {
-      var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(prefix + i)).setValue(ByteString.copyFromUtf8(i + padding));
+      var put =
+          PutRequest.newBuilder()
+              .setKey(ByteString.copyFromUtf8(prefix + i))
+              .setValue(ByteString.copyFromUtf8(i + padding));
       txn.addSuccess(RequestOp.newBuilder().setRequestPut(put));
       if (i == count || i % 128 == 0 || padding.length() > 1000) {
         assertTrue(node.kv().txn(txn.build()).getSucceeded());
@@ -159,7 +169,10 @@ class UndoIT {
     kelvin(0, "undo" + state, "0 to create, 0 to update, 0 to delete");
     assertEquals(changed + 1, revision());
     kelvin(0, "diff --to " + changed + state, "update bytes/ü\n- 1\\x0a2\n+ 3\n");
-    kelvin(0, "diff -w json --to " + changed + state, "{\"action\":\"delete\",\"key\":\"Ynl0ZXMvYQ==\",\"prev_kv\":{");
+    kelvin(
+        0,
+        "diff -w json --to " + changed + state,
+        "{\"action\":\"delete\",\"key\":\"Ynl0ZXMvYQ==\",\"prev_kv\":{");
   }
 
   @Test
@@ -191,7 +204,8 @@ class UndoIT {
   @EnabledOnOs(OS.LINUX)
   void theTerminalAsks(String answer, int exit, String count) {
     Tools.assumeOnPath("script");
-    var shell = KelvinCommand.of(node).shell("script -qec 'kelvin undo" + lose("ask/", 1) + "' /dev/null");
+    var shell =
+        KelvinCommand.of(node).shell("script -qec 'kelvin undo" + lose("ask/", 1) + "' /dev/null");
     var result = KelvinCommand.run(shell, (answer + "\n").getBytes(UTF_8));
     assertEquals(exit, result.exit(), result.out());
     assertTrue(result.out().contains("Change 1 key? [y/N]"), result.out());
@@ -209,7 +223,11 @@ class UndoIT {
     kelvin(0, "lease revoke b");
     // The first transaction checks the rights, after the preview.
     try (var proxy = new LossyProxy(node.connect(), "Txn", losesAfter(1, "lease revoke c"))) {
-      kelvin(0, "undo -y --endpoints " + proxy.address() + state, "skip lease/b (lease ended)", "Skipped 2 keys");
+      kelvin(
+          0,
+          "undo -y --endpoints " + proxy.address() + state,
+          "skip lease/b (lease ended)",
+          "Skipped 2 keys");
     }
     assertEquals("lease/a v", keys("lease/"));
     kelvin(0, "undo -y --detach-ended-leases" + state, "never expire", "Restored 2 keys");
@@ -231,7 +249,8 @@ class UndoIT {
   void aWriteWithoutAnAnswerIsNotRepeatedOverALaterDeletion() throws IOException {
     var state = lose("lost/", 3);
     try (var proxy = new LossyProxy(node.connect(), "Txn", losesAfter(2, "del lost/1"))) {
-      kelvin(4, "undo -y --max-txn-ops 2 --endpoints " + proxy.address() + state, "Restored 2 keys");
+      kelvin(
+          4, "undo -y --max-txn-ops 2 --endpoints " + proxy.address() + state, "Restored 2 keys");
     }
     assertEquals("lost/2 2 lost/3 3", keys("lost/"));
     assertEquals(1, node.kv().range(Kv.range("lost/2")).getKvs(0).getVersion());
@@ -242,8 +261,10 @@ class UndoIT {
     var undo = "undo -y --max-txn-ops 1" + lose("stop/", 3);
     var resume = " --preview-revision " + revision();
     var channel = node.connect();
-    try (var proxy = new LossyProxy(channel, "Txn", n -> n == 3 && channel.shutdown().isShutdown())) {
-      kelvin(6, undo + " --timeout 2s --endpoints " + proxy.address(), "at least 1 of 3 keys", resume);
+    try (var proxy =
+        new LossyProxy(channel, "Txn", n -> n == 3 && channel.shutdown().isShutdown())) {
+      kelvin(
+          6, undo + " --timeout 2s --endpoints " + proxy.address(), "at least 1 of 3 keys", resume);
     }
     kelvin(0, undo + resume, "Restored 3 keys");
     assertEquals("stop/1 1 stop/2 2 stop/3 3", keys("stop/"));
@@ -255,7 +276,8 @@ class UndoIT {
     fill("cut/", 9, "x".repeat(300_000));
     var diff = "diff --keys-only" + state;
     try (var proxy = new LossyProxy(node.connect(), "RangeStream", n -> n == 3)) {
-      assertEquals(kelvin(0, diff, "create cut/9"), kelvin(0, diff + " --endpoints " + proxy.address()));
+      assertEquals(
+          kelvin(0, diff, "create cut/9"), kelvin(0, diff + " --endpoints " + proxy.address()));
       assertTrue(proxy.responses.get() > 3);
     }
   }
@@ -306,7 +328,10 @@ class UndoIT {
   @Test
   void theTimeThatHistoryShowsLeadsBackToItsVersion() {
     Kv.put(node, "time", "good");
-    node.await("a time", Duration.ofSeconds(10), () -> kelvin(0, "history time -w json").contains("\"time\":"));
+    node.await(
+        "a time",
+        Duration.ofSeconds(10),
+        () -> kelvin(0, "history time -w json").contains("\"time\":"));
     var time = Instant.parse(kelvin(0, "history time").replaceAll("(?s).* (\\S+Z) .*", "$1"));
     Kv.put(node, "time", "bad");
     kelvin(0, "undo -y --prefix time --at " + time.atOffset(ZoneOffset.ofHours(2)));
@@ -329,7 +354,8 @@ class UndoIT {
   @Test
   void theOldFormatTakesRevisionsAndLowerLimitsAreNamed() {
     try (var old = new NodeProcess(dir, "old")) {
-      old.start("--bootstrap", "--cluster-format=1", "--max-txn-ops=2", "--max-request-bytes=4096").awaitReady();
+      old.start("--bootstrap", "--cluster-format=1", "--max-txn-ops=2", "--max-request-bytes=4096")
+          .awaitReady();
       var there = " --endpoints " + old.clientAddress();
       Kv.put(old, "a".repeat(3000), "1");
       Kv.put(old, "b", "2");
