@@ -49,7 +49,11 @@ final class LaterDeletions implements AutoCloseable {
       return deleted.contains(key);
     }
     var request = VersionsRequest.newBuilder().setKey(key).build();
-    var versions = History.page(request, session.client()).getVersionsList();
+    var page = History.page(request, session.client());
+    var versions = page.getVersionsList();
+    if (versions.isEmpty() && page.getCompactRevision() > revision + 1) {
+      throw new FailedException(Exit.FAILURE, "the changes since the preview are compacted");
+    }
     return !versions.isEmpty() && versions.getFirst().getKv().getModRevision() > revision;
   }
 

@@ -16,6 +16,7 @@ final class RestorePreview implements Change.Sink {
   private long deletes;
   private long skipped;
   private long detached;
+  private long inUse;
 
   RestorePreview(Session session, EndedLeases leases, int maxOperations, long maxListed) {
     this.session = session;
@@ -29,7 +30,7 @@ final class RestorePreview implements Change.Sink {
     var writable = leases.writable(change).orElse(null);
     if (writable == null) {
       skipped++;
-      list("skip", change, true);
+      list("skip", change, "lease ended");
     } else if (!writable.isEmpty()) {
       if (change.creates()) {
         creates++;
@@ -41,13 +42,19 @@ final class RestorePreview implements Change.Sink {
       boolean leaseEnded = !writable.equals(change);
       detached += leaseEnded ? 1 : 0;
       sizes.add(writable);
-      list(change.action(), change, leaseEnded);
+      long lease = change.before().getLease();
+      boolean leavesLease = lease != 0 && lease != writable.after().getLease();
+      inUse += leavesLease ? 1 : 0;
+      list(
+          change.action(),
+          change,
+          leaseEnded ? "lease ended" : leavesLease ? "has a live lease" : "");
     }
   }
 
-  private void list(String action, Change change, boolean leaseEnded) throws IOException {
+  private void list(String action, Change change, String note) throws IOException {
     if (writes() + skipped <= maxListed) {
-      printKey(session, action, change.key(), leaseEnded ? "lease ended" : "");
+      printKey(session, action, change.key(), note);
     }
   }
 
@@ -99,6 +106,11 @@ final class RestorePreview implements Change.Sink {
     }
     if (detached > 0) {
       session.println(keys(detached) + " whose lease has ended will have none, and never expire.");
+    }
+    if (inUse > 0) {
+      session.println(
+          "This takes %s from a live lease. Clients can lose locks or registrations without noticing."
+              .formatted(keys(inUse)));
     }
     if (!isAtomic()) {
       session.println(

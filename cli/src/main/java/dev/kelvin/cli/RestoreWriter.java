@@ -13,6 +13,7 @@ import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -153,8 +154,11 @@ final class RestoreWriter implements Change.Sink {
           || isDeletedAgain(change)) {
         conflicts++;
         skip(change, "changed since the preview");
+      } else if (leases.writable(change).equals(Optional.of(change))) {
+        batch.add(change);
       } else {
-        leases.writable(change).ifPresentOrElse(batch::add, () -> endedLeases++);
+        conflicts++;
+        skip(change, "lease ended since the preview");
       }
     }
     if (conflicts > 0 && preview.isAtomic()) {
@@ -179,7 +183,7 @@ final class RestoreWriter implements Change.Sink {
     }
     return new FailedException(
         unanswered > 0 ? Exit.UNKNOWN_OUTCOME : Exit.FAILURE,
-        "%s; stopped after %s%d of %s; to go on, repeat the command with --preview-revision %d"
+        "%s; stopped after %s%d of %s; to go on, repeat the command with --preview-revision %d, or without it if that revision is compacted"
             .formatted(
                 reason,
                 unanswered > 0 ? "at least " : "",

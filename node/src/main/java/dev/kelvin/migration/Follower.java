@@ -82,9 +82,10 @@ final class Follower {
   }
 
   private boolean needsSnapshot(MigrationStatus status) {
-    
+
     long revision = Target.revision(status);
-    return revision == 1 || status.getState().getSourceRevision() - revision > MAX_WATCHED_LAG
+    return revision == 1
+        || status.getState().getSourceRevision() - revision > MAX_WATCHED_LAG
         || source.isCompacted(revision);
   }
 

@@ -224,11 +224,18 @@ class UndoIT {
     // The first transaction checks the rights, after the preview.
     try (var proxy = new LossyProxy(node.connect(), "Txn", losesAfter(1, "lease revoke c"))) {
       kelvin(
-          0,
+          4,
           "undo -y --endpoints " + proxy.address() + state,
-          "skip lease/b (lease ended)",
-          "Skipped 2 keys");
+          "skip lease/c (lease ended since",
+          "Restored 0 keys");
     }
+    kelvin(0, "put lease/lock v --lease a");
+    kelvin(
+        0,
+        "undo -y" + state,
+        "skip lease/b (lease ended)",
+        "delete lease/lock (has a live lease)",
+        "Skipped 2 keys");
     assertEquals("lease/a v", keys("lease/"));
     kelvin(0, "undo -y --detach-ended-leases" + state, "never expire", "Restored 2 keys");
     kelvin(0, "lease revoke a");
