@@ -15,7 +15,7 @@ RUN set -eu; \
     if [ ! -d built ]; then \
       apt-get update -q; \
       apt-get install -q -y --no-install-recommends maven; \
-      mvn -B -q -pl node,operator -am package -DskipTests -Dspotless.check.skip -Dexec.skip; \
+      mvn -B -q -pl backup,operator -am package -DskipTests -Dspotless.check.skip -Dexec.skip; \
       bin/gather built node operator; \
     fi; \
     mkdir -p built/kelvin/cli built/kelvin-operator built/kelvin-check built/data; \

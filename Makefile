@@ -11,8 +11,8 @@ MVN = JAVA_HOME="$(JDK)" bin/maven -q
 BUILD = @JAVA_HOME="$(JDK)" bin/build
 # Runs tests with these arguments of Maven, and ends with what was slow or skipped.
 RUN_TESTS = @JAVA_HOME="$(JDK)" bin/run-tests $@
-# Runs tests of the node as it was built last. The phase only lets the modules find each other.
-NODE_TESTS = $(RUN_TESTS) -pl node -am compile -Dmaven.main.skip -Dprotobuf.skip -Dspotless.check.skip \
+# Runs tests of the node and of backups as they were built last. The phase only lets the modules find each other.
+NODE_TESTS = $(RUN_TESTS) -pl backup -am compile -Dmaven.main.skip -Dprotobuf.skip -Dspotless.check.skip \
   failsafe:integration-test@alone failsafe:integration-test@beside-others failsafe:verify
 E2E_TESTS = $(RUN_TESTS) -Pe2e -pl e2e -am verify -Dtest=none
 
@@ -45,7 +45,7 @@ jdk:
 	@command -v mvn >/dev/null || { echo "no mvn found: install Maven 3.8.6 or later" >&2; exit 1; }
 
 run: jdk ## runs three nodes on this machine until Ctrl-C, with their data under data/
-	$(BUILD) -pl node -am
+	$(BUILD) -pl backup -am
 	@JAVA_HOME="$(JDK)" bin/local-cluster
 
 test: jdk ## runs the linters and the quick tests; TEST=CrashIT for one class, quick or not
@@ -56,22 +56,22 @@ else ifneq ($(filter %Test,$(TEST)),)
 	  [ -n "$$modules" ] || { echo "make test: finds no $(TEST).java" >&2; exit 1; }; \
 	  JAVA_HOME="$(JDK)" bin/run-tests $@ -pl "$$modules" -am test '-Dtest=$(TEST)'
 else
-	@[ -n "$$(find node/src/test -name '$(TEST).java')" ] || \
-	  { echo "make test: finds no $(TEST).java in node/; a test in e2e/ runs with make e2e TEST=$(TEST)" >&2; exit 1; }
-	$(BUILD) -pl node -am
+	@[ -n "$$(find node/src/test backup/src/test -name '$(TEST).java')" ] || \
+	  { echo "make test: finds no $(TEST).java in node/ or backup/; a test in e2e/ runs with make e2e TEST=$(TEST)" >&2; exit 1; }
+	$(BUILD) -pl backup -am
 	$(NODE_TESTS) '-Dit.test=$(TEST)'
 endif
 
 test-slow: jdk ## runs the slower tests of nodes, with short forms of chaos, differential and fuzz
-	$(BUILD) -pl node -am
+	$(BUILD) -pl backup -am
 	$(NODE_TESTS) '-Dit.test=*IT,*Test' '-Dkelvin.test.tags=slow & !release'
 
 test-packages: jdk ## installs the archive and the Debian package in containers without Java (needs Docker)
-	$(BUILD) -pl node -am
+	$(BUILD) -pl backup -am
 	$(E2E_TESTS) -Dit.test=PackagesIT
 
 compatibility: jdk ## upgrades a cluster of the last release to this build, and takes the upgrade back
-	$(BUILD) -pl node -am
+	$(BUILD) -pl backup -am
 	$(NODE_TESTS) -Dit.test=RollingUpgrade
 
 soak: sim chaos differential fuzz ## runs sim, chaos, differential, fuzz, the long forms of other tests, and the upgrade from the first release
@@ -102,15 +102,15 @@ bench: jdk ## compares three Kelvin nodes with three etcd nodes under load: BENC
 	  -jar bench/target/kelvin-bench.jar compare $(BENCH)
 
 image: jdk ## builds the images kelvin/node, kelvin/etcd and kelvin/operator in Docker, and kelvin/client for e2e
-	$(BUILD) -pl node,operator,checker -am
+	$(BUILD) -pl backup,operator,checker -am
 	@JAVA_HOME="$(JDK)" bin/image node etcd operator client
 
 package: jdk ## makes an archive and a Debian package, which need no Java, in dist/
-	$(BUILD) -pl node -am org.cyclonedx:cyclonedx-maven-plugin:makeBom
+	$(BUILD) -pl backup -am org.cyclonedx:cyclonedx-maven-plugin:makeBom
 	@JAVA_HOME="$(JDK)" bin/package
 
 install: jdk ## installs Kelvin under PREFIX=/usr/local, with a Java of its own
-	$(BUILD) -pl node -am
+	$(BUILD) -pl backup -am
 	@JAVA_HOME="$(JDK)" PREFIX="$(PREFIX)" DESTDIR="$(DESTDIR)" bin/install
 
 charts: ## packages the Helm charts in dist/

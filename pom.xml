@@ -22,6 +22,7 @@
     <module>checker</module>
     <module>cli</module>
     <module>node</module>
+    <module>backup</module>
     <module>operator</module>
     <module>bench</module>
     <module>e2e</module>
@@ -52,6 +53,10 @@
     <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <jetcd.version>0.8.5</jetcd.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <zstd-jni.version>1.5.7-28</zstd-jni.version>
+    <jagged.version>1.0.0</jagged.version>
+    <cron-utils.version>9.2.1</cron-utils.version>
 
     <compiler-plugin.version>3.16.0</compiler-plugin.version>
     <surefire-plugin.version>3.6.1</surefire-plugin.version>
@@ -233,6 +238,46 @@
         <groupId>io.etcd</groupId>
         <artifactId>jetcd-core</artifactId>
         <version>${jetcd.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kelvin</groupId>
+        <artifactId>kelvin-node</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
+        <version>${aws-sdk.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>sts</artifactId>
+        <version>${aws-sdk.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>url-connection-client</artifactId>
+        <version>${aws-sdk.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>${zstd-jni.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.exceptionfactory.jagged</groupId>
+        <artifactId>jagged-x25519</artifactId>
+        <version>${jagged.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.exceptionfactory.jagged</groupId>
+        <artifactId>jagged-framework</artifactId>
+        <version>${jagged.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.cronutils</groupId>
+        <artifactId>cron-utils</artifactId>
+        <version>${cron-utils.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

@@ -264,6 +264,7 @@ public final class Commands {
                           Roles::revokePermission,
                           "Takes back a permission, which must have the same KEY and END.")
                       .with(PREFIX, FROM_KEY)),
+              command("backup", "", null, BackupCommands.SUMMARY),
               ofNode("server", "Runs a node."),
               ofNode("etcd", "Runs a node with etcd's flags."),
               ofNode("etcdutl", "Checks and restores snapshots with etcdutl's flags."),

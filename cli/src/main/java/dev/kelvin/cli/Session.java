@@ -173,6 +173,17 @@ public final class Session implements AutoCloseable {
     return new Client(others, limit, tls, credentials);
   }
 
+  /** Makes a client that reads its certificates anew. They may have been renewed. */
+  public Client newClient(Given given) {
+    return new Client(
+        endpoints, timeout, TlsOptions.read(given, environment, "").or(() -> tls), credentials);
+  }
+
+  /** Sets the format for a program in which {@code --output} has another meaning. */
+  public void useJson(boolean json) {
+    form = json ? Form.JSON : Form.PLAIN;
+  }
+
   /** The part of the timeout that is left for a command that asks more than once. */
   Duration left() {
     return Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));

@@ -35,7 +35,10 @@ class LauncherTest {
     Files.createDirectory(directory.resolve("bin"));
     Files.copy(Path.of("..", "bin", "kelvin"), directory.resolve("bin/kelvin"));
     for (var jar :
-        List.of("node/target/kelvin/kelvin.jar", "cli/target/kelvin-cli/kelvin-cli.jar")) {
+        List.of(
+            "node/target/kelvin/kelvin.jar",
+            "cli/target/kelvin-cli/kelvin-cli.jar",
+            "backup/target/kelvin-backup/kelvin-backup.jar")) {
       Files.createDirectories(directory.resolve(jar).getParent());
       Files.createFile(directory.resolve(jar));
     }
@@ -98,6 +101,14 @@ class LauncherTest {
       var started = started(etcdctl, "endpoint health");
       assertFalse(started.contains("/" + NODE), started);
       assertTrue(started.endsWith("\netcdctl\nendpoint\nhealth\n"), started);
+    }
+  }
+
+  @Test
+  void onlyBackupCommandsGetTheBackupLibraries() throws Exception {
+    for (var script : scripts()) {
+      assertTrue(started(script, "help backup run").endsWith("BackupMain\nbackup\nrun\n--help\n"));
+      assertFalse(started(script, "server").contains("kelvin-backup.jar"));
     }
   }
 

@@ -120,6 +120,10 @@ class PackagesIT {
           said -> said.exit() == 0 && !said.output().equals("0\n"));
       machine.run("nobody", kelvin + " put greeting hello");
       awaitValue(machine, kelvin, "hello");
+
+      machine.run("nobody", "mkdir /tmp/backups");
+      machine.run("nobody", kelvin + " backup save file:///tmp/backups");
+      machine.run("nobody", kelvin + " backup verify file:///tmp/backups");
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.kelvin.app.command;
 
+import dev.kelvin.cli.BackupCommands;
 import dev.kelvin.cli.Commands;
 import dev.kelvin.cli.Exit;
 import dev.kelvin.commandline.Command;
@@ -7,6 +8,7 @@ import dev.kelvin.commandline.Completion;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.UsageException;
 import dev.kelvin.migration.MigrateCommand;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -41,7 +43,9 @@ final class CompletionCommand {
                 MigrateCommand.PROGRAM.commands().stream())
             .filter(command -> command != TrainCommand.COMMAND)
             .toList();
-    console.out().print(Completion.script(Commands.KELVIN, ofNode));
+    var foreign = new ArrayList<Command<?>>(ofNode);
+    foreign.add(BackupCommands.declare(verb -> verb));
+    console.out().print(Completion.script(Commands.KELVIN, foreign));
     console.out().flush();
     return ParsedCommandLine.exit(Exit.OK);
   }

@@ -679,8 +679,8 @@ class CommandLineTest {
   void theNodeImplementsAllCommandsExceptThoseOfTheClient() {
     var here = CommandLineParser.KELVIN;
     for (var command : Commands.KELVIN.commands()) {
-      assertTrue(
-          command.isForeign() == here.command(command.name()).isPresent() || command.isGroup());
+      boolean ofNode = command.isForeign() && !command.name().equals("backup");
+      assertTrue(ofNode == here.command(command.name()).isPresent() || command.isGroup());
       for (var inner : command.commands()) {
         assertEquals(
             inner.isForeign(),
@@ -690,11 +690,17 @@ class CommandLineTest {
   }
 
   @Test
-  void completionKnowsTheCommandsOfBothPrograms() {
+  void completionKnowsTheCommandsOfAllPrograms() {
     assertEquals(0, parse("completion", "bash").exitCode());
     var script = out.toString();
     for (var word :
-        List.of("move-leader", "keep-alive", "--count-only", "--log-segment-size", "set-aside")) {
+        List.of(
+            "move-leader",
+            "keep-alive",
+            "--count-only",
+            "--log-segment-size",
+            "set-aside",
+            "--s3-region")) {
       assertTrue(script.contains(word), word);
     }
     assertFalse(script.contains("train"));

@@ -1,0 +1,30 @@
+package dev.kelvin.backup;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.JsonSerializer;
+import java.time.Instant;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+
+/** Writes records as one line of JSON, without their components that are null. */
+@NullMarked
+public final class JsonOutput {
+  private static final Gson GSON =
+      new GsonBuilder()
+          .disableHtmlEscaping()
+          .registerTypeAdapter(Instant.class, asText(Instant::toString))
+          .registerTypeAdapter(Reason.class, asText(Reason::code))
+          .create();
+
+  private JsonOutput() {}
+
+  private static <T> JsonSerializer<T> asText(Function<T, String> text) {
+    return (value, _, _) -> new JsonPrimitive(text.apply(value));
+  }
+
+  public static String of(Record value) {
+    return GSON.toJson(value);
+  }
+}

@@ -1,0 +1,34 @@
+package dev.kelvin.backup;
+
+import com.google.common.base.CaseFormat;
+import org.jspecify.annotations.NullMarked;
+
+/** Why a backup is in its state, or why a command failed. Programs rely on the codes. */
+@NullMarked
+public enum Reason {
+  RUNNING,
+  OLD_CLUSTER_FORMAT,
+  MIGRATING,
+  STARTING,
+  WRONG_CREDENTIALS,
+  BUCKET_MISSING,
+  TARGET_UNREACHABLE,
+  CLUSTER_UNREACHABLE,
+  CLUSTER_REFUSED,
+  TEST_RESTORE_FAILED,
+  INVALID_OPTION,
+  NO_BACKUP,
+  NOT_COVERED,
+  AMBIGUOUS_TIMELINE,
+  DAMAGED,
+  WRONG_IDENTITY,
+  FAILED;
+
+  public boolean isHealthy() {
+    return this == RUNNING || this == OLD_CLUSTER_FORMAT || this == MIGRATING;
+  }
+
+  public String code() {
+    return CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, name());
+  }
+}

@@ -1,0 +1,168 @@
+package dev.kelvin.backup.command;
+
+import com.google.common.base.Splitter;
+import com.google.common.net.HostAndPort;
+import dev.kelvin.backup.repository.Codec;
+import dev.kelvin.backup.storage.DirectoryTarget;
+import dev.kelvin.backup.storage.S3Settings;
+import dev.kelvin.backup.storage.S3Target;
+import dev.kelvin.backup.storage.Target;
+import dev.kelvin.backup.writer.Policy;
+import dev.kelvin.backup.writer.Schedule;
+import dev.kelvin.cli.BackupCommands;
+import dev.kelvin.cli.Durations;
+import dev.kelvin.commandline.Given;
+import dev.kelvin.commandline.Option;
+import dev.kelvin.commandline.UsageException;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** Reads the options of the commands. A wrong one causes a {@link UsageException}. */
+@NullMarked
+record Options(Given given, Map<String, String> environment) {
+  private static final Pattern S3_URL =
+      Pattern.compile("s3://([\\w.-]{3,255})((?:/(?!\\.\\.?(?:/|$))[^/?#]+)*)/?");
+
+  Options {
+    given.refuseRepeatedOptions();
+  }
+
+  /** The value of an option, or else of the first of the variables that is set. */
+  Optional<String> text(String option, String... variables) {
+    if (!given.has(option)) {
+      return Stream.of(variables)
+          .map(name -> environment.getOrDefault(name, ""))
+          .filter(value -> !value.isEmpty())
+          .findFirst();
+    }
+    if (given.text(option).isEmpty()) {
+      throw new UsageException(option + ": must not be empty");
+    }
+    return Optional.of(given.text(option));
+  }
+
+  /** Refuses options that would have no effect. */
+  void refuse(Stream<String> options, String needed) {
+    options
+        .filter(given::has)
+        .findFirst()
+        .ifPresent(
+            option -> {
+              throw new UsageException(option + " needs " + needed);
+            });
+  }
+
+  Target target() throws IOException {
+    var url = given.parameter(0);
+    if (url.startsWith("file:///")) {
+      refuse(BackupCommands.S3.stream().map(Option::name), "a target s3://BUCKET/PREFIX");
+      return new DirectoryTarget(Path.of(url.substring("file://".length())));
+    }
+    var s3 = S3_URL.matcher(url);
+    if (!s3.matches()) {
+      // The text is not repeated, because some put credentials into it.
+      throw new UsageException(
+          "TARGET must be s3://BUCKET/PREFIX, or file:///DIRECTORY with three slashes");
+    }
+    var endpoint =
+        text("--s3-endpoint", "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL").map(Options::endpoint);
+    var settings =
+        new S3Settings(
+            endpoint,
+            text("--s3-region", "AWS_REGION", "AWS_DEFAULT_REGION")
+                .or(() -> endpoint.map(_ -> "us-east-1")),
+            given.has("--s3-path-style") ? given.flag("--s3-path-style") : endpoint.isPresent(),
+            text("--s3-cacert", "AWS_CA_BUNDLE").map(Path::of));
+    return new S3Target(s3.group(1), (s3.group(2) + "/").substring(1), settings);
+  }
+
+  private static URI endpoint(String text) {
+    try {
+      var uri = new URI(text);
+      if (text.matches("https?://.*") && uri.getHost() != null && uri.getUserInfo() == null) {
+        return uri;
+      }
+    } catch (URISyntaxException e) {
+      // The exception below reports it.
+    }
+    throw new UsageException("--s3-endpoint: must be https://HOST[:PORT] or http://HOST[:PORT]");
+  }
+
+  Codec codec() throws IOException {
+    // An empty value is an invalid key. It must not switch the encryption off.
+    var recipients =
+        given.values("--recipient").stream()
+            .flatMap(Splitter.on(',').trimResults()::splitToStream)
+            .toList();
+    return new Codec(recipients, text("--identity").map(Path::of));
+  }
+
+  Path workParent() {
+    var parent = Path.of(text("--work-dir", "TMPDIR").orElse(System.getProperty("java.io.tmpdir")));
+    if (!Files.isDirectory(parent) || !Files.isWritable(parent)) {
+      throw new UsageException(
+          "--work-dir: must be a writable directory, and " + parent + " is none");
+    }
+    return parent;
+  }
+
+  Duration retention() {
+    var text = given.text("--retention");
+    if (text.matches("[1-9]\\d{0,4}d")) {
+      return Duration.ofDays(Long.parseLong(text.substring(0, text.length() - 1)));
+    }
+    try {
+      return Durations.positive("--retention", text);
+    } catch (UsageException e) {
+      throw new UsageException(
+          "--retention: must be a duration as 7d or 36h, got \"" + text + "\"");
+    }
+  }
+
+  Policy policy() {
+    var tests = Optional.of(given.text("--test-schedule")).filter(text -> !text.equals("never"));
+    return new Policy(
+        new Schedule("--schedule", given.text("--schedule"), zone()),
+        tests.map(text -> new Schedule("--test-schedule", text, zone())),
+        retention(),
+        given.flag("--continuous"));
+  }
+
+  private ZoneId zone() {
+    var text = given.text("--time-zone");
+    try {
+      return ZoneId.of(text);
+    } catch (DateTimeException e) {
+      throw new UsageException(
+          "--time-zone: must be a name as Europe/Berlin or UTC, got \"" + text + "\"");
+    }
+  }
+
+  Optional<HostAndPort> listenAddress() {
+    return text("--listen")
+        .map(
+            text -> {
+              try {
+                var address = HostAndPort.fromString(text);
+                if (address.hasPort() && !address.getHost().isEmpty()) {
+                  return address;
+                }
+              } catch (IllegalArgumentException e) {
+                // The exception below reports it.
+              }
+              throw new UsageException(
+                  "--listen: must be HOST:PORT as 127.0.0.1:2382, got \"" + text + "\"");
+            });
+  }
+}

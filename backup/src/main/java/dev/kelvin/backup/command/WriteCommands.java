@@ -1,0 +1,56 @@
+package dev.kelvin.backup.command;
+
+import dev.kelvin.backup.repository.SnapshotSummary;
+import dev.kelvin.backup.repository.Timeline;
+import dev.kelvin.backup.writer.BackupWriter;
+import dev.kelvin.backup.writer.Cluster;
+import dev.kelvin.cli.Bytes;
+import dev.kelvin.cli.Exit;
+import java.io.IOException;
+import org.jspecify.annotations.NullMarked;
+
+/** The commands {@code save} and {@code run}. */
+@NullMarked
+final class WriteCommands {
+  private WriteCommands() {}
+
+  static int save(Context context) throws IOException {
+    var repository = context.repository();
+    try (var cluster = new Cluster(context.session().client())) {
+      var status = cluster.status();
+      // The listing also names a fault of the target better than a large upload would.
+      cluster.requireNotBehind(repository.timeline(Timeline.idOf(status.getClusterId())));
+      var snapshot = cluster.saveSnapshot(repository, context.session()::progress);
+      Cluster.formatAdvice(status).ifPresent(context.output()::note);
+      return context
+          .output()
+          .success(
+              SnapshotSummary.of(snapshot),
+              "Saved %s in timeline %s, %s"
+                  .formatted(
+                      snapshot.extent().end(), snapshot.timeline(), Bytes.size(snapshot.bytes())));
+    }
+  }
+
+  static int run(Context context) {
+    var session = context.session();
+    var writer =
+        new BackupWriter(
+            context.repository(),
+            context.options().policy(),
+            () -> session.newClient(context.given()),
+            session::say);
+    context.options().listenAddress().ifPresent(writer::listen);
+    Runtime.getRuntime()
+        .addShutdownHook(
+            new Thread(
+                () -> {
+                  writer.stop();
+                  context.repository().work().close();
+                  // The exit code would be that of the signal.
+                  Runtime.getRuntime().halt(Exit.OK);
+                }));
+    writer.run();
+    return Exit.OK;
+  }
+}

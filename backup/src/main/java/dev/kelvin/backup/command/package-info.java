@@ -1,0 +1,2 @@
+/** The commands of {@code kelvin backup}. */
+package dev.kelvin.backup.command;

@@ -1,0 +1,69 @@
+package dev.kelvin.backup.repository;
+
+import dev.kelvin.backup.BackupException;
+import dev.kelvin.backup.Reason;
+import dev.kelvin.backup.repository.BackupObject.Kind;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Merges the parts of each past hour, which keeps listings short. It deletes only parts that are in
+ * a bundle that it has uploaded, and never a bundle. So several can work on one timeline.
+ */
+@NullMarked
+public final class Bundler {
+  private static final long BUNDLE_BYTES = 256 << 20;
+
+  private Bundler() {}
+
+  /** Warns of a damaged part, and leaves its hour as it is. */
+  public static void merge(
+      Repository repository, Timeline timeline, Instant now, Consumer<String> warnings)
+      throws IOException {
+    for (var parts : groups(timeline, now.truncatedTo(ChronoUnit.HOURS))) {
+      try {
+        repository.writeBundle(new Timeline(timeline.id(), parts));
+        for (var part : parts) {
+          repository.target().delete(part.name());
+        }
+      } catch (BackupException e) {
+        e.rethrowUnless(Reason.DAMAGED);
+        warnings.accept(
+            "the changes from " + hour(parts.getFirst()) + " on are not merged: " + e.getMessage());
+      }
+    }
+  }
+
+  private static List<List<BackupObject>> groups(Timeline timeline, Instant currentHour) {
+    var groups = new ArrayList<List<BackupObject>>();
+    Extent grouped = null;
+    long bytes = 0;
+    for (var part : timeline.objects()) {
+      if (part.kind() != Kind.PART || !hour(part).isBefore(currentHour)) {
+        continue;
+      }
+      if (grouped == null
+          || !grouped.touches(part.extent().after())
+          || bytes >= BUNDLE_BYTES
+          || hour(part).isAfter(hour(groups.getLast().getFirst()))) {
+        groups.add(new ArrayList<>());
+        grouped = part.extent();
+        bytes = 0;
+      }
+      groups.getLast().add(part);
+      grouped = grouped.plus(part.extent());
+      bytes += part.bytes();
+    }
+    groups.removeIf(parts -> parts.size() < 2);
+    return groups;
+  }
+
+  private static Instant hour(BackupObject part) {
+    return part.extent().end().time().truncatedTo(ChronoUnit.HOURS);
+  }
+}

@@ -1,0 +1,35 @@
+package dev.kelvin.backup.repository;
+
+import static dev.kelvin.store.model.JournalPositions.ORDER;
+import static dev.kelvin.store.model.JournalPositions.isBefore;
+
+import dev.kelvin.proto.history.ChangesResponse;
+import dev.kelvin.proto.history.JournalRecord;
+import dev.kelvin.proto.history.Mark;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** Finds and compares the marks that date a journal. */
+@NullMarked
+public final class Marks {
+  /** Of two at one position, the earlier comes first. */
+  static final Comparator<Mark> BY_POSITION =
+      Comparator.comparing(Mark::getPosition, ORDER).thenComparingLong(Mark::getTimeMillis);
+
+  private Marks() {}
+
+  public static Mark later(Mark one, Mark other) {
+    return BY_POSITION.compare(one, other) < 0 ? other : one;
+  }
+
+  /** The marks of a page that are not beyond its end, in order. */
+  public static List<Mark> of(ChangesResponse page) {
+    var recorded =
+        page.getRecordsList().stream().filter(JournalRecord::hasMark).map(JournalRecord::getMark);
+    return Stream.concat(recorded, Stream.of(page.getNow()))
+        .filter(mark -> !isBefore(page.getThrough(), mark.getPosition()))
+        .toList();
+  }
+}

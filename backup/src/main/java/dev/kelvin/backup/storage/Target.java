@@ -1,0 +1,38 @@
+package dev.kelvin.backup.storage;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A place for objects, each of which appears whole or not at all. Thread-safe. A folder is empty,
+ * or ends with a slash.
+ */
+@NullMarked
+public interface Target extends AutoCloseable {
+  String url();
+
+  /** Tells this target from others, also from those with the same URL at another server. */
+  default String identity() {
+    return url();
+  }
+
+  /** Visits the name and the size in bytes of all objects below a folder, in any order. */
+  void list(String folder, BiConsumer<String, Long> visitor) throws IOException;
+
+  void upload(String name, Path file) throws IOException;
+
+  /** Replaces the file. Returns false if there is no such object. */
+  boolean download(String name, Path file) throws IOException;
+
+  /** Does nothing if there is no such object. */
+  void delete(String name) throws IOException;
+
+  /** Frees the space of unfinished uploads that began before a time. */
+  void abortUploads(String folder, Instant before) throws IOException;
+
+  @Override
+  void close();
+}

@@ -1,0 +1,2 @@
+/** The places where backups are kept: S3 and directories. */
+package dev.kelvin.backup.storage;

@@ -1,0 +1,100 @@
+package dev.kelvin.backup.writer;
+
+import com.google.common.net.HostAndPort;
+import com.google.common.util.concurrent.Uninterruptibles;
+import dev.kelvin.backup.repository.Repository;
+import dev.kelvin.client.Client;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The threads of {@code kelvin backup run}. They end with the process, at any point without harm.
+ */
+@NullMarked
+public final class BackupWriter {
+  private static final Duration UPLOAD_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration UPKEEP_INTERVAL = Duration.ofSeconds(3);
+  private static final Duration HOLD_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration LAST_UPLOAD_LIMIT = Duration.ofSeconds(10);
+
+  private final Repository repository;
+  private final Policy policy;
+  private final Supplier<Client> clients;
+  private final WriterState state;
+  private final CountDownLatch stopping = new CountDownLatch(1);
+  private final CountDownLatch stopped = new CountDownLatch(1);
+
+  private interface Job {
+    void run(Cluster cluster, Catalog catalog) throws IOException;
+  }
+
+  public BackupWriter(
+      Repository repository, Policy policy, Supplier<Client> clients, Consumer<String> log) {
+    this.repository = repository;
+    this.policy = policy;
+    this.clients = clients;
+    state = new WriterState(policy.snapshots(), log);
+  }
+
+  public void listen(HostAndPort address) {
+    StatusServer.start(address, state::status);
+  }
+
+  /** Returns after {@link #stop}. */
+  public void run() {
+    var hold = new Hold(repository.target());
+    var renewal = new RepeatedTask(WriterState.Task.HOLD, state, clients, hold::renew);
+    Thread.ofPlatform().daemon().name("hold").start(() -> repeat(HOLD_INTERVAL, List.of(renewal)));
+
+    var upkeep = new Upkeep(repository, state, policy);
+    var jobs =
+        List.of(
+            onTimeline(WriterState.Task.SNAPSHOTS, upkeep::snapshotIfDue),
+            onTimeline(WriterState.Task.UPKEEP, (_, catalog) -> upkeep.tidyIfDue(catalog)),
+            onTimeline(WriterState.Task.TEST, (_, catalog) -> upkeep.testIfDue(catalog)));
+    Thread.ofPlatform().daemon().name("upkeep").start(() -> repeat(UPKEEP_INTERVAL, jobs));
+
+    var follower = new Follower(repository, state, hold, policy.continuous());
+    var changes =
+        new RepeatedTask(
+            WriterState.Task.CHANGES,
+            state,
+            clients,
+            cluster -> follower.step(cluster, stopping.getCount() == 0));
+    repeat(UPLOAD_INTERVAL, List.of(changes));
+    changes.run();
+    stopped.countDown();
+  }
+
+  private RepeatedTask onTimeline(WriterState.Task name, Job job) {
+    return new RepeatedTask(
+        name,
+        state,
+        clients,
+        cluster -> {
+          var catalog = state.catalog();
+          if (catalog.isPresent()) {
+            job.run(cluster, catalog.get());
+          }
+        });
+  }
+
+  private void repeat(Duration pause, List<RepeatedTask> tasks) {
+    do {
+      tasks.forEach(RepeatedTask::run);
+    } while (!Uninterruptibles.awaitUninterruptibly(stopping, pause));
+  }
+
+  /** Waits a short time for the upload of the last changes. */
+  public void stop() {
+    stopping.countDown();
+    if (!Uninterruptibles.awaitUninterruptibly(stopped, LAST_UPLOAD_LIMIT)) {
+      state.log("ending before the last changes are uploaded");
+    }
+  }
+}

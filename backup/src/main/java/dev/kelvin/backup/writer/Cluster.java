@@ -1,0 +1,205 @@
+package dev.kelvin.backup.writer;
+
+import static dev.kelvin.store.model.JournalPositions.isBefore;
+
+import com.google.protobuf.ByteString;
+import dev.kelvin.backup.BackupException;
+import dev.kelvin.backup.Reason;
+import dev.kelvin.backup.repository.BackupObject;
+import dev.kelvin.backup.repository.BackupObject.Kind;
+import dev.kelvin.backup.repository.Extent;
+import dev.kelvin.backup.repository.Repository;
+import dev.kelvin.backup.repository.Timeline;
+import dev.kelvin.cli.Bytes;
+import dev.kelvin.client.Client;
+import dev.kelvin.client.Exchange;
+import dev.kelvin.client.HistoryMethods;
+import dev.kelvin.client.Method;
+import dev.kelvin.client.ServerException;
+import dev.kelvin.error.ApiError;
+import dev.kelvin.error.FileErrors;
+import dev.kelvin.proto.etcdserverpb.RangeRequest;
+import dev.kelvin.proto.etcdserverpb.SnapshotRequest;
+import dev.kelvin.proto.history.ChangesRequest;
+import dev.kelvin.proto.history.ChangesResponse;
+import dev.kelvin.proto.history.HistoryStatus;
+import dev.kelvin.proto.history.HistoryStatusRequest;
+import dev.kelvin.proto.history.HoldRequest;
+import dev.kelvin.proto.history.JournalPosition;
+import dev.kelvin.proto.history.Mark;
+import dev.kelvin.proto.history.NativeSnapshotRequest;
+import dev.kelvin.proto.history.SnapshotPart;
+import dev.kelvin.store.model.JournalPositions;
+import dev.kelvin.store.snapshot.SnapshotFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The calls that a backup makes to a cluster. Not thread-safe. */
+@NullMarked
+public final class Cluster implements AutoCloseable {
+  /** The format in the status of a node whose release has no service History. */
+  private static final int EARLIER_RELEASE = 0;
+
+  private static final int SNAPSHOT_TRIES = 5;
+  private static final Method<SnapshotRequest, SnapshotPart> EARLIER_SNAPSHOT =
+      new Method<>(Method.SNAPSHOT.path(), SnapshotPart.parser(), true, false);
+
+  private final Client client;
+
+  public Cluster(Client client) {
+    this.client = client;
+  }
+
+  static boolean says(ServerException refusal, ApiError error) {
+    return error.text().equals(refusal.getMessage());
+  }
+
+  public HistoryStatus status() {
+    try {
+      return client.call(HistoryMethods.STATUS, HistoryStatusRequest.getDefaultInstance());
+    } catch (ServerException e) {
+      if (e.code() != ServerException.UNIMPLEMENTED) {
+        throw e;
+      }
+      var anyKey =
+          RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).setCountOnly(true);
+      var header = client.call(Method.RANGE, anyKey.build()).getHeader();
+      return earlierStatus(header.getClusterId(), header.getRevision(), System.currentTimeMillis());
+    }
+  }
+
+  private static HistoryStatus earlierStatus(long clusterId, long revision, long timeMillis) {
+    return HistoryStatus.newBuilder()
+        .setClusterId(clusterId)
+        .setClusterFormat(EARLIER_RELEASE)
+        .setNow(
+            Mark.newBuilder()
+                .setPosition(JournalPositions.of(revision, 0, 0))
+                .setTimeMillis(timeMillis))
+        .build();
+  }
+
+  /** Says what the cluster lacks for a backup of its changes; empty if nothing. */
+  public static Optional<String> formatAdvice(HistoryStatus status) {
+    if (status.getClusterFormat() >= 2) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "the cluster has format 1, which allows only snapshots; format 2 adds every change between them, and the restore to any moment: "
+            + (status.getClusterFormat() == EARLIER_RELEASE ? "upgrade all nodes, then " : "")
+            + "switch with kelvin admin format 2");
+  }
+
+  /**
+   * Refuses a cluster that was started from old copies of its disks. It has the same ID, and
+   * another future.
+   */
+  public void requireNotBehind(Timeline timeline) {
+    var now = status().getNow().getPosition();
+    if (!timeline.objects().isEmpty() && isBefore(now, timeline.extent().through())) {
+      throw new BackupException(
+          Reason.FAILED,
+          "the cluster is at revision %d, behind its backup at %s; if it was set back, give it another target"
+              .formatted(now.getRevision(), timeline.extent().end()));
+    }
+  }
+
+  void hold(HoldRequest request) {
+    client.call(HistoryMethods.HOLD, request);
+  }
+
+  ChangesResponse changes(long clusterId, JournalPosition after) {
+    return client.call(
+        HistoryMethods.CHANGES,
+        ChangesRequest.newBuilder().setClusterId(clusterId).setAfter(after).build());
+  }
+
+  /** Uploads a snapshot that has all that was written before the call. */
+  public BackupObject saveSnapshot(Repository repository, Consumer<String> progress)
+      throws IOException {
+    try (var file = repository.work().file()) {
+      var state = downloadCurrent(file.path(), progress);
+      progress.accept("Compressing and uploading " + Bytes.size(Files.size(file.path())));
+      return repository.write(
+          Timeline.idOf(state.getClusterId()),
+          Kind.SNAPSHOT,
+          out -> {
+            Files.copy(file.path(), out);
+            return Extent.at(state.getNow());
+          });
+    }
+  }
+
+  private HistoryStatus downloadCurrent(Path file, Consumer<String> progress) throws IOException {
+    for (int tries = 1; ; tries++) {
+      try {
+        return download(status(), file, progress);
+      } catch (BackupException e) {
+        if (tries == SNAPSHOT_TRIES) {
+          throw e;
+        }
+        client.moveOn();
+      }
+    }
+  }
+
+  /** Returns the state in the file. */
+  private HistoryStatus download(HistoryStatus least, Path file, Consumer<String> progress)
+      throws IOException {
+    HistoryStatus state = null;
+    try (var out = Files.newOutputStream(file);
+        var exchange =
+            least.getClusterFormat() == EARLIER_RELEASE
+                ? client.open(EARLIER_SNAPSHOT, SnapshotRequest.getDefaultInstance(), true)
+                : client.open(
+                    HistoryMethods.SNAPSHOT, NativeSnapshotRequest.getDefaultInstance(), true)) {
+      for (var part = next(exchange); part != null; part = next(exchange)) {
+        if (part.hasStatus()) {
+          state = part.getStatus();
+        }
+        part.getBlob().writeTo(out);
+        progress.accept(
+            "Receiving the snapshot: " + Bytes.size(part.getRemainingBytes()) + " left");
+      }
+    }
+    var header = SnapshotFile.check(file).header();
+    if (state == null) {
+      state = earlierStatus(header.cluster(), header.revision(), header.savedAt());
+    }
+    if (isBefore(state.getNow().getPosition(), least.getNow().getPosition())) {
+      throw noSnapshot("is behind the leader");
+    }
+    return state;
+  }
+
+  private @Nullable SnapshotPart next(Exchange<?, SnapshotPart> exchange) {
+    try {
+      return exchange.next();
+    } catch (IOException e) {
+      throw noSnapshot(FileErrors.reason(e));
+    } catch (ServerException e) {
+      throw switch (e.code()) {
+        case ServerException.UNAVAILABLE,
+            ServerException.DATA_LOSS,
+            ServerException.RESOURCE_EXHAUSTED ->
+            noSnapshot("says: " + e.getMessage());
+        default -> e;
+      };
+    }
+  }
+
+  private BackupException noSnapshot(String why) {
+    return new BackupException(
+        Reason.CLUSTER_UNREACHABLE, "cannot get a snapshot: " + client.endpoint() + " " + why);
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

@@ -1,0 +1,74 @@
+package dev.kelvin.backup.writer;
+
+import com.google.common.hash.Hashing;
+import dev.kelvin.backup.storage.Target;
+import dev.kelvin.client.ServerException;
+import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.history.HoldRequest;
+import dev.kelvin.proto.history.JournalPosition;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Has the cluster keep the changes that are not uploaded yet. A task of its own renews it, also
+ * during a long snapshot and while the target is away.
+ */
+@NullMarked
+final class Hold {
+  private static final Duration RENEWAL = Duration.ofMinutes(1);
+
+  private final String name;
+
+  /** Only the follower writes it. */
+  private volatile Optional<HoldRequest> wanted = Optional.empty();
+
+  private Optional<HoldRequest> sent = Optional.empty();
+  private Instant nextRenewal = Instant.MIN;
+
+  /** Writers with the same target share the hold. */
+  Hold(Target target) {
+    name =
+        "backup-"
+            + Hashing.sha256()
+                .hashString(target.identity(), StandardCharsets.UTF_8)
+                .toString()
+                .substring(0, 16);
+  }
+
+  /** Begins to hold now, unless the cluster has the hold already. */
+  void take(Cluster cluster, long clusterId) {
+    var request = HoldRequest.newBuilder().setClusterId(clusterId).setName(name).build();
+    cluster.hold(request);
+    wanted = Optional.of(request);
+  }
+
+  void moveTo(JournalPosition uploaded) {
+    var held = wanted;
+    wanted = held.map(request -> request.toBuilder().setPosition(uploaded).build());
+  }
+
+  /** Lets the hold expire. */
+  void drop() {
+    wanted = Optional.empty();
+  }
+
+  void renew(Cluster cluster) {
+    var request = wanted;
+    if (request.isEmpty() || (request.equals(sent) && Instant.now().isBefore(nextRenewal))) {
+      return;
+    }
+    try {
+      cluster.hold(request.get());
+    } catch (ServerException e) {
+      // The follower gets the same answer, and takes a new hold.
+      if (!Cluster.says(e, ApiError.CHANGES_GONE) && !Cluster.says(e, ApiError.OTHER_CLUSTER)) {
+        throw e;
+      }
+    }
+    sent = request;
+    nextRenewal = Instant.now().plus(RENEWAL);
+  }
+}

@@ -1,0 +1,130 @@
+package dev.kelvin.backup.writer;
+
+import dev.kelvin.backup.Condition;
+import dev.kelvin.backup.Reason;
+import dev.kelvin.backup.repository.SnapshotSummary;
+import dev.kelvin.backup.repository.Timeline;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** What the tasks of a writer tell each other, the log and the HTTP port. Thread-safe. */
+@NullMarked
+final class WriterState {
+  private static final int MOST_LISTED = 100;
+
+  /** The tasks of a writer. The status shows the failure of the first that has one. */
+  enum Task {
+    CHANGES,
+    SNAPSHOTS,
+    HOLD,
+    UPKEEP,
+    TEST
+  }
+
+  private final Schedule snapshotSchedule;
+  private final Consumer<String> log;
+  private final Instant started = Instant.now();
+  private final Map<Task, Condition> failing = new EnumMap<>(Task.class);
+  private Condition mode = new Condition(Reason.STARTING, "the writer is starting");
+  private Optional<Catalog> catalog = Optional.empty();
+
+  /** The last time at which the target had all changes; empty if they are not written. */
+  private Optional<Instant> completeAt = Optional.empty();
+
+  private WriterStatus.@Nullable TestResult lastTest;
+  private long failures;
+
+  WriterState(Schedule snapshotSchedule, Consumer<String> log) {
+    this.snapshotSchedule = snapshotSchedule;
+    this.log = log;
+  }
+
+  void log(String text) {
+    log.accept(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + text);
+  }
+
+  /**
+   * @param timeline empty while nothing is to be written
+   */
+  synchronized void enter(
+      Condition next, Optional<Catalog> timeline, Optional<Instant> changesCompleteAt) {
+    if (!next.equals(mode)) {
+      log(next.message());
+    }
+    mode = next;
+    catalog = timeline;
+    completeAt = changesCompleteAt;
+  }
+
+  synchronized Optional<Catalog> catalog() {
+    return catalog;
+  }
+
+  synchronized void failed(Task task, Condition failure) {
+    failures++;
+    if (!failing.containsValue(failure)) {
+      log(failure.message());
+    }
+    failing.put(task, failure);
+  }
+
+  synchronized void succeeded(Task task) {
+    if (failing.remove(task) != null && failing.isEmpty()) {
+      log("the backup works again");
+    }
+  }
+
+  synchronized void tested(WriterStatus.TestResult result) {
+    log(result.message());
+    lastTest = result;
+  }
+
+  synchronized WriterStatus status() {
+    var timeline = catalog.map(Catalog::timeline);
+    var snapshots =
+        newest(timeline.map(Timeline::snapshots).orElse(List.of())).stream()
+            .map(SnapshotSummary::of)
+            .toList();
+    var window =
+        timeline
+            .flatMap(known -> known.windows().reversed().stream().findFirst())
+            .map(Timeline.Window::span);
+    var safeUntil = completeAt.or(() -> window.map(span -> span.to().time())).orElse(started);
+    var condition = condition();
+    return new WriterStatus(
+        condition.reason().isHealthy(),
+        condition.reason(),
+        condition.message(),
+        timeline.map(Timeline::id).orElse(null),
+        completeAt.isPresent(),
+        Math.max(0, Duration.between(safeUntil, Instant.now()).toMillis()) / 1000.0,
+        window.orElse(null),
+        newest(timeline.map(Timeline::gaps).orElse(List.of())),
+        snapshots,
+        timeline.map(Timeline::bytes).orElse(0L),
+        failures,
+        snapshots.isEmpty() ? null : snapshotSchedule.next(snapshots.getLast().time()),
+        lastTest);
+  }
+
+  private Condition condition() {
+    if (!failing.isEmpty()) {
+      return failing.values().iterator().next();
+    }
+    return lastTest == null || lastTest.ok()
+        ? mode
+        : new Condition(Reason.TEST_RESTORE_FAILED, lastTest.message());
+  }
+
+  private static <T> List<T> newest(List<T> all) {
+    return all.subList(Math.max(0, all.size() - MOST_LISTED), all.size());
+  }
+}

@@ -1,0 +1,274 @@
+package dev.kelvin.backup.command;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
+import dev.kelvin.backup.restore.RestoredStore;
+import dev.kelvin.backup.writer.SteppedWriter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Chains that are long, damaged, merged, pruned, encrypted, or written twice. */
+@Tag("slow")
+class BackupChainIT {
+  @TempDir static Path shared;
+  @AutoClose private static Nodes nodes;
+
+  @TempDir Path directory;
+  private Backup backup;
+
+  @BeforeAll
+  static void start() throws IOException {
+    nodes = new Nodes(shared, 1);
+  }
+
+  @BeforeEach
+  void createTarget() throws IOException {
+    backup = Backup.inDirectory(directory, nodes.endpoints());
+  }
+
+  private SteppedWriter writer(String... recipients) throws IOException {
+    return new SteppedWriter(directory.resolve("target"), nodes.client, recipients);
+  }
+
+  /** Uploads parts of one revision each, and returns the state after them. */
+  private static State writeParts(SteppedWriter writer, int parts) throws IOException {
+    for (int i = 0; i < parts; i++) {
+      nodes.put("key" + i % 50, "value" + i);
+      writer.upload();
+    }
+    return nodes.state();
+  }
+
+  private static void harm(Path file, String how) throws IOException {
+    var bytes = Files.readAllBytes(file);
+    bytes[bytes.length / 2] ^= 1;
+    switch (how) {
+      case "damaged" -> Files.write(file, bytes);
+      case "cut" -> Files.write(file, Arrays.copyOf(bytes, bytes.length / 2));
+      default -> Files.delete(file);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"damaged", "cut", "missing"})
+  void aBadPartEndsTheChain(String how) throws IOException {
+    try (var writer = writer()) {
+      var good = writeParts(writer, 3);
+      writeParts(writer, 1);
+      var bad = backup.files(".pb.zst").getLast();
+      var time = Instant.now();
+      var last = writeParts(writer, 3);
+      backup.ok("verify");
+      harm(bad, how);
+
+      var fault =
+          how.equals("missing")
+              ? "between the revisions " + good.revision()
+              : bad.getFileName().toString();
+      backup.fails("Damaged", fault, "verify");
+      var advice = "good up to revision " + good.revision();
+      backup.restoreFails("Damaged", advice);
+      backup.restoreFails(how.equals("missing") ? "NotCovered" : "Damaged", advice, "--at=" + time);
+      assertEquals(good, backup.restore("--at=" + good.revision()));
+
+      backup.ok("save");
+      assertEquals(last, backup.restore());
+      backup.fails("Damaged", fault, "verify");
+    }
+  }
+
+  @Test
+  void moreThanAThousandObjectsRestoreFromS3AndMerge() throws Exception {
+    try (var s3 = new S3Server(directory);
+        var writer = writer()) {
+      var early = writeParts(writer, 100);
+      var time = Instant.now();
+      nodes
+          .all
+          .getFirst()
+          .await(
+              "a later mark",
+              Duration.ofSeconds(1),
+              () -> Instant.now().isAfter(time.plusMillis(1)));
+      var last = writeParts(writer, 1000);
+      var inS3 = s3.backup("http", "s3://target", nodes);
+      assertEquals(last, inS3.restore());
+
+      writer.merge();
+      assertTrue(inS3.ok("verify").get("objects").getAsInt() <= 3);
+      assertEquals(last, inS3.restore());
+      assertEquals(early, inS3.restore("--at=" + early.revision()));
+      assertEquals(early, inS3.restore("--at=" + time));
+
+      harm(backup.files(".zip").getFirst(), "cut");
+      backup.restoreFails("Damaged", "good up to revision");
+    }
+  }
+
+  @Test
+  void aRestoreGoesOnWhenItsPartsAreMergedMeanwhile() throws IOException {
+    try (var writer = writer()) {
+      var last = writeParts(writer, 5);
+      var listed = writer.repository().timelines().getLast();
+      writer.merge();
+      var faults = new ArrayList<String>();
+      try (var store =
+          RestoredStore.of(writer.repository(), listed, Optional.empty(), _ -> {}, faults::add)) {
+        assertEquals(last.revision(), store.point().revision());
+        assertEquals(List.of(), faults);
+      }
+    }
+  }
+
+  @Test
+  void twoWritersDoNoHarm() throws IOException {
+    try (var one = writer();
+        var other = writer()) {
+      for (int i = 0; i < 4; i++) {
+        writeParts(one, 2);
+        writeParts(other, 1);
+      }
+      writeParts(one, 1);
+      one.moveHold();
+      nodes.compact(nodes.put("key", "value"));
+      var last = writeParts(other, 2);
+      assertEquals(last, backup.restore());
+      other.merge();
+      assertEquals(last, backup.restore());
+      assertEquals("", backup.run("verify").err());
+      assertEquals(1, backup.files(".db.zst").size());
+    }
+  }
+
+  @Test
+  void changesThatTheClusterGaveUpAreAGap() throws IOException {
+    try (var writer = writer()) {
+      var before = writeParts(writer, 2);
+      try (var elsewhere =
+          new SteppedWriter(Files.createDirectory(directory.resolve("elsewhere")), nodes.client)) {
+        nodes.compact(writeParts(elsewhere, 3).revision());
+        elsewhere.moveHold();
+      }
+      var after = writeParts(writer, 3);
+
+      assertTrue(backup.run("list").out().contains("GAP       revision " + before.revision()));
+      var verified = backup.run("verify");
+      assertTrue(verified.exit() == 0 && verified.err().contains("has a gap"), verified.err());
+      backup.restoreFails(
+          "NotCovered", "it goes on at revision", "--at=" + (before.revision() + 1));
+      backup.restoreFails(
+          "NotCovered", "good up to revision " + after.revision(), "--at=2999-01-01T00:00Z");
+      backup.restoreFails("NotCovered", "too early", "--at=2000-01-01T00:00Z");
+      assertEquals(before, backup.restore("--at=" + before.revision()));
+      assertEquals(after, backup.restore());
+    }
+  }
+
+  @Test
+  void retentionKeepsTheLastGoodChain() throws IOException {
+    try (var writer = writer()) {
+      var kept = writeParts(writer, 3);
+      backup.ok("save");
+      writeParts(writer, 3);
+      backup.ok("save");
+      var last = writeParts(writer, 3);
+      var snapshots = backup.files(".db.zst");
+      harm(snapshots.getLast(), "damaged");
+      var foreign = Files.createFile(snapshots.getFirst().resolveSibling("notes.txt"));
+
+      assertEquals(0, backup.ok("prune", "--retention=1d").get("objects").getAsInt());
+      assertEquals(
+          backup.ok("prune", "--retention=1ms", "--dry-run"),
+          backup.ok("prune", "--retention=1ms"));
+
+      assertEquals(snapshots.subList(1, 3), backup.files(".db.zst"));
+      assertTrue(Files.exists(foreign));
+      assertEquals(kept, backup.restore("--at=" + kept.revision()));
+      assertEquals(last, backup.restore());
+      Files.delete(snapshots.getLast());
+      backup.ok("verify");
+    }
+  }
+
+  private String newIdentity(String file) throws Exception {
+    var keys = new X25519KeyPairGenerator().generateKeyPair();
+    Files.writeString(directory.resolve(file), "# a comment\n" + keys.getPrivate() + "\n");
+    return keys.getPublic().toString();
+  }
+
+  @Test
+  void onlyItsRecipientsReadAnEncryptedBackup() throws Exception {
+    newIdentity("stranger");
+    try (var writer = writer(newIdentity("first"), newIdentity("second"))) {
+      var last = writeParts(writer, 3);
+      assertEquals(List.of(), backup.files(".zst"));
+      writer.merge();
+      assertFalse(backup.ok("verify").get("restored").getAsBoolean());
+      backup.restoreFails("WrongIdentity", "--identity FILE");
+      backup.restoreFails("WrongIdentity", "no key", "--identity=" + directory.resolve("stranger"));
+      assertEquals(last, backup.restore("--identity=" + directory.resolve("first")));
+      Files.writeString(
+          directory.resolve("stranger"),
+          Files.readString(directory.resolve("second")),
+          StandardOpenOption.APPEND);
+      assertEquals(last, backup.restore("--identity=" + directory.resolve("stranger")));
+    }
+  }
+
+  @Test
+  void aRestoredClusterHasATimelineOfItsOwn() throws IOException {
+    try (var writer = writer()) {
+      var early = writeParts(writer, 1);
+      var last = writeParts(writer, 3);
+      assertEquals(
+          last.revision() + 1000,
+          backup.restore("--at=" + early.revision(), "--bump-revision=1000").revision());
+      try (var restored =
+          new Nodes(directory, 1, "--from-snapshot", backup.restoredFile().toString())) {
+        assertEquals(early.keys(), restored.state().keys());
+        Backup.inDirectory(directory, restored.endpoints()).ok("save");
+        assertEquals(restored.state(), backup.restore());
+      }
+      assertEquals(last, backup.restore("--at=" + last.revision()));
+
+      var first = backup.ok("save").get("timeline").getAsString();
+      backup.restoreFails("AmbiguousTimeline", first);
+      assertEquals(
+          last.revision() + 1001,
+          backup.restore("--timeline=" + first, "--bump-revision=1").revision());
+    }
+  }
+
+  @Test
+  void aFailedTestRestoreIsReportedAndMended() throws Exception {
+    try (var writer = writer()) {
+      writeParts(writer, 2);
+    }
+    harm(backup.files(".db.zst").getFirst(), "damaged");
+    try (var writer = new WriterProcess(backup)) {
+      writer.awaitReason("TestRestoreFailed");
+      assertTrue(writer.get("/metrics").contains("\nkelvin_backup_last_test_success 0\n"));
+      writer.await("mended", () -> writer.status().getAsJsonArray("snapshots").size() > 1);
+    }
+    assertEquals(nodes.state(), backup.restore());
+  }
+}

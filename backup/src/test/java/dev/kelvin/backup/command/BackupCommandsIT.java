@@ -1,0 +1,128 @@
+package dev.kelvin.backup.command;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import dev.kelvin.backup.writer.SteppedWriter;
+import dev.kelvin.checker.process.TestCa;
+import dev.kelvin.client.Method;
+import dev.kelvin.proto.care.SwitchFormatRequest;
+import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import dev.kelvin.proto.mvccpb.KeyValue;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Large data, S3's refusals, and a cluster in the old format. */
+@Tag("slow")
+class BackupCommandsIT {
+  @TempDir Path directory;
+
+  @Test
+  void aHundredThousandDeletedKeysComeBackAfterACompaction() throws Exception {
+    try (var nodes = new Nodes(directory, 1)) {
+      var backup = Backup.inDirectory(directory, nodes.endpoints());
+      long revision;
+      Map<ByteString, ByteString> expected;
+      try (var writer = new SteppedWriter(directory.resolve("target"), nodes.client)) {
+        for (int batch = 0; batch < 1000; batch++) {
+          var txn = TxnRequest.newBuilder();
+          for (int i = batch * 100; i < (batch + 1) * 100; i++) {
+            txn.addSuccessBuilder().setRequestPut(Nodes.putRequest("app/" + i, "value " + i));
+          }
+          nodes.client.call(Method.TXN, txn.build());
+        }
+        revision = nodes.put("app0", "old");
+        nodes.put("app0", "new");
+        expected = values(nodes.state());
+        nodes.delete("app");
+        nodes.compact(nodes.put("app/later", "x"));
+        writer.upload();
+      }
+      var deleted = nodes.state();
+      assertEquals(deleted, backup.restore());
+
+      assertEquals(2, backup.run("restore", "--at=" + revision, "--prefix=app/").exit());
+      assertEquals(deleted, nodes.state());
+      var result = backup.run("restore", "--at=" + revision, "--prefix=app/", "--yes");
+
+      assertEquals(0, result.exit(), result.err());
+      var restored = nodes.state();
+      assertTrue(expected.equals(values(restored)));
+      assertEquals(deleted.keys().getLast(), restored.keys().getLast());
+    }
+  }
+
+  private static Map<ByteString, ByteString> values(State state) {
+    return state.keys().stream().collect(Collectors.toMap(KeyValue::getKey, KeyValue::getValue));
+  }
+
+  @Test
+  void s3WithItsOwnCaTakesALargeSnapshotAndItsRefusalsAreNamed() throws Exception {
+    var ca = new TestCa(directory, "ca");
+    var issued = ca.issue("127.0.0.1");
+    var trust = "--s3-cacert=" + ca.file();
+    try (var s3 =
+            new S3Server(directory, "--cert=" + issued.certificate(), "--key=" + issued.key());
+        var nodes = new Nodes(directory, 1)) {
+      var backup = s3.backup("https", "s3://target/prefix/", nodes);
+      backup.ok("save", trust);
+      var value = new byte[1 << 20];
+      for (int i = 0; i < 17; i++) {
+        new Random(i).nextBytes(value);
+        nodes.client.call(
+            Method.PUT,
+            Nodes.putRequest("key" + i, "").setValue(ByteString.copyFrom(value)).build());
+      }
+      assertTrue(backup.ok("save", trust).get("bytes").getAsLong() > (16 << 20));
+      assertEquals(1, backup.ok("prune", trust, "--retention=1ms").get("objects").getAsInt());
+      assertTrue(nodes.state().equals(backup.restore(trust)));
+
+      backup.fails("TargetUnreachable", "certif", "list");
+      s3.backup("https", "s3://target/pre", nodes).fails("NoBackup", "no backup", "verify", trust);
+      s3.backup("https", "s3://absent", nodes)
+          .fails("BucketMissing", "no bucket absent", "save", trust);
+      System.setProperty("aws.secretAccessKey", "wrong");
+      backup.fails("WrongCredentials", "refuses the credentials", "save", trust);
+    }
+  }
+
+  @Test
+  void theOldFormatGetsSnapshotsUntilTheSwitch() throws Exception {
+    try (var nodes = new Nodes(directory, 1, "--cluster-format", "1")) {
+      var backup = Backup.inDirectory(directory, nodes.endpoints());
+      nodes.put("key", "in the snapshot");
+      var saved = nodes.state();
+      Files.delete(directory.resolve("target"));
+      try (var writer = new WriterProcess(backup)) {
+        writer.awaitReason("BucketMissing");
+        Files.createDirectory(directory.resolve("target"));
+        writer.awaitReason("OldClusterFormat");
+        assertTrue(writer.get("/status").contains("kelvin admin format 2"));
+        nodes.put("key", "later");
+        assertEquals(saved, backup.restore("--at=" + Instant.now()));
+
+        nodes
+            .all
+            .getFirst()
+            .care()
+            .switchFormat(SwitchFormatRequest.newBuilder().setClusterFormat(2).build());
+        writer.awaitReason("Running");
+        writer.await(
+            "tested",
+            () -> writer.get("/metrics").contains("\nkelvin_backup_last_test_success 1\n"));
+        nodes.put("key", "just before the end");
+        assertEquals(0, writer.stop());
+      }
+      assertEquals(nodes.state(), backup.restore());
+      assertEquals("", backup.run("verify").err());
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package dev.kelvin.backup.command;
+
+import dev.kelvin.checker.process.FreePorts;
+import dev.kelvin.checker.process.ServerProcess;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/** A process that listens on a port of loopback. It can be killed and started again. */
+class Daemon implements AutoCloseable {
+  final int port = FreePorts.take();
+  private final Path log;
+  private ProcessBuilder command;
+  private Process process;
+
+  Daemon(Path directory) throws IOException {
+    log = Files.createTempFile(directory, "daemon", ".log");
+  }
+
+  final void start(List<String> words, Map<String, String> variables) throws Exception {
+    command =
+        ServerProcess.command(words)
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+    command.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
+    command.environment().putAll(variables);
+    startAgain();
+  }
+
+  final void startAgain() throws Exception {
+    process = command.start();
+    await(
+        "listening",
+        () -> {
+          try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            return socket.isConnected();
+          } catch (IOException e) {
+            return false;
+          }
+        });
+  }
+
+  final void await(String what, BooleanSupplier condition) throws Exception {
+    var deadline = Instant.now().plusSeconds(90);
+    while (!condition.getAsBoolean()) {
+      if (process.waitFor(100, TimeUnit.MILLISECONDS) || Instant.now().isAfter(deadline)) {
+        throw new AssertionError("not " + what + "\n" + Files.readString(log));
+      }
+    }
+  }
+
+  /** Sends SIGTERM, and returns the exit code. */
+  final int stop() throws InterruptedException {
+    process.destroy();
+    return process.waitFor();
+  }
+
+  final void kill() {
+    process.destroyForcibly().onExit().join();
+  }
+
+  @Override
+  public final void close() {
+    kill();
+  }
+}

@@ -1,0 +1,84 @@
+package dev.kelvin.backup.command;
+
+import com.google.protobuf.ByteString;
+import dev.kelvin.checker.process.NodeProcess;
+import dev.kelvin.checker.process.Place;
+import dev.kelvin.client.Client;
+import dev.kelvin.client.Endpoint;
+import dev.kelvin.client.Method;
+import dev.kelvin.proto.etcdserverpb.CompactionRequest;
+import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kelvin.proto.etcdserverpb.PutRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A cluster of real nodes, and a client for one thread. */
+final class Nodes implements AutoCloseable {
+  final List<NodeProcess> all = new ArrayList<>();
+  final Client client;
+
+  /**
+   * @param options of the first node
+   */
+  Nodes(Path parent, int count, String... options) throws IOException {
+    var directory = Files.createTempDirectory(parent, "nodes");
+    for (int i = 0; i < count; i++) {
+      var node = new NodeProcess(directory, "n" + i, Place.onLoopback().withHeap(256));
+      all.add(node);
+      if (i == 0) {
+        node.start(
+                Stream.concat(Stream.of("--bootstrap"), Stream.of(options)).toArray(String[]::new))
+            .awaitPeerPort();
+      } else {
+        node.start("--join", all.getFirst().peerAddress());
+      }
+    }
+    all.forEach(NodeProcess::awaitReady);
+    client = new Client(Endpoint.parseList(endpoints()), Duration.ofSeconds(30));
+  }
+
+  String endpoints() {
+    return all.stream().map(NodeProcess::clientAddress).collect(Collectors.joining(","));
+  }
+
+  static PutRequest.Builder putRequest(String key, String value) {
+    return PutRequest.newBuilder()
+        .setKey(ByteString.copyFromUtf8(key))
+        .setValue(ByteString.copyFromUtf8(value));
+  }
+
+  /** Returns the revision. */
+  long put(String key, String value) {
+    return client.call(Method.PUT, putRequest(key, value).build()).getHeader().getRevision();
+  }
+
+  /** Deletes the keys below {@code folder/}. */
+  void delete(String folder) {
+    client.call(
+        Method.DELETE,
+        DeleteRangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8(folder + "/"))
+            .setRangeEnd(ByteString.copyFromUtf8(folder + "0"))
+            .build());
+  }
+
+  void compact(long revision) {
+    client.call(Method.COMPACT, CompactionRequest.newBuilder().setRevision(revision).build());
+  }
+
+  State state() {
+    return State.of(client);
+  }
+
+  @Override
+  public void close() {
+    client.close();
+    all.forEach(NodeProcess::close);
+  }
+}

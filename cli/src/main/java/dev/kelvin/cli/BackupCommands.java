@@ -1,0 +1,144 @@
+package dev.kelvin.cli;
+
+import dev.kelvin.commandline.Command;
+import dev.kelvin.commandline.Option;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Declares {@code kelvin backup}. The module backup runs the commands, and {@code kelvin
+ * completion} needs them without that module.
+ */
+@NullMarked
+public final class BackupCommands {
+  static final String SUMMARY = "Keeps backups in S3 or a directory, and restores any moment.";
+
+  /** The options that only a target in S3 takes. */
+  public static final List<Option> S3 =
+      List.of(
+          Option.value(
+              "--s3-endpoint", "URL", "The server. Default: AWS_ENDPOINT_URL, or Amazon's."),
+          Option.value(
+              "--s3-region", "REGION", "Default: AWS_REGION, or us-east-1 with an endpoint."),
+          Option.flag(
+              "--s3-path-style",
+              "Names the bucket in the path, not in the host. Default: true with an endpoint."),
+          Option.value(
+              "--s3-cacert",
+              "FILE",
+              "CAs that certify the server, in PEM. Default: AWS_CA_BUNDLE, or those of Java."));
+
+  private static final Option RECIPIENT =
+      Option.value("--recipient", "KEY,...", "Encrypts for these public keys of age.");
+  private static final Option IDENTITY =
+      Option.value("--identity", "FILE", "Secret keys of age, to read an encrypted backup.");
+  private static final Option TIMELINE =
+      Option.value("--timeline", "ID", "Only the backups of this cluster, as list shows it.");
+  private static final String RETENTION = "How far back a restore must reach, as 7d or 36h.";
+
+  /** The commands. */
+  public enum Verb {
+    SAVE,
+    RUN,
+    LIST,
+    VERIFY,
+    PRUNE,
+    RESTORE
+  }
+
+  private BackupCommands() {}
+
+  /** Declares the group, with the given code for each command. */
+  public static <A> Command<A> declare(Function<Verb, A> actions) {
+    return Command.group(
+        "backup",
+        SUMMARY,
+        command(Verb.SAVE, actions, "Writes one snapshot."),
+        command(Verb.RUN, actions, "Writes snapshots and every change, until Ctrl-C."),
+        command(Verb.LIST, actions, "Shows what can be restored."),
+        command(
+            Verb.VERIFY, actions, "Checks all objects, and restores the newest state as a test."),
+        command(Verb.PRUNE, actions, "Deletes old backups, but never the last good one."),
+        command(Verb.RESTORE, actions, "Restores all into a file, or a prefix into the cluster."));
+  }
+
+  private static <A> Command<A> command(Verb verb, Function<Verb, A> actions, String help) {
+    var command =
+        Command.of(
+            verb.name().toLowerCase(Locale.ROOT),
+            "TARGET",
+            actions.apply(verb),
+            help,
+            "TARGET is s3://BUCKET/PREFIX or file:///DIRECTORY.",
+            "S3 takes AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the identity of the pod.");
+    command =
+        withOwnOptions(verb, command)
+            .with(S3.toArray(Option[]::new))
+            .with(
+                Option.value(
+                    "--work-dir",
+                    "DIRECTORY",
+                    "For temporary files of three times the size of the data. Default: TMPDIR, or /tmp."),
+                Option.flag("--json", "Prints the result or the failure as JSON."),
+                Option.value("--result-file", "FILE", "Writes that JSON to a file."));
+    return switch (verb) {
+      case LIST, VERIFY, PRUNE -> command;
+      case SAVE, RUN, RESTORE ->
+          command
+              .with(Session.ENDPOINTS, Session.TIMEOUT)
+              .with(TlsOptions.ALL.toArray(Option[]::new))
+              .with(UserOptions.ALL.toArray(Option[]::new));
+    };
+  }
+
+  private static <A> Command<A> withOwnOptions(Verb verb, Command<A> command) {
+    return switch (verb) {
+      case SAVE -> command.with(RECIPIENT);
+      case RUN ->
+          command.with(
+              Option.value("--schedule", "CRON", "@daily", "When to take snapshots."),
+              Option.value(
+                  "--test-schedule",
+                  "CRON",
+                  "@daily",
+                  "When to restore the newest backup as a test, or never."),
+              Option.value(
+                  "--time-zone", "ZONE", "UTC", "That of the schedules, as Europe/Berlin."),
+              Option.value("--retention", "DURATION", "7d", RETENTION),
+              new Option(
+                  List.of("--continuous"),
+                  "",
+                  List.of("true", "false"),
+                  "true",
+                  "Writes every change. With =false, writes only snapshots."),
+              RECIPIENT,
+              IDENTITY,
+              Option.value("--listen", "HOST:PORT", "Serves /status, /metrics and /livez there."));
+      case LIST -> command.with(TIMELINE);
+      case VERIFY -> command.with(TIMELINE, IDENTITY);
+      case PRUNE ->
+          command.with(
+              Option.value("--retention", "DURATION", RETENTION + " Required."),
+              TIMELINE,
+              Option.flag("--dry-run", "Counts the objects, and deletes nothing."));
+      case RESTORE ->
+          command
+              .with(
+                  Option.value(
+                      "--at",
+                      "TIME|REVISION",
+                      "A time needs a zone: 2027-01-02T14:02:00Z. Default with --output: the newest state."),
+                  TIMELINE,
+                  IDENTITY,
+                  Option.value(
+                      "--output", "FILE", "Writes a snapshot for kelvin server --from-snapshot."),
+                  Option.value(
+                      "--bump-revision",
+                      "NUMBER",
+                      "Gives the file a revision this far beyond all in TARGET, so that watchers start again."))
+              .with(PrefixRestore.OPTIONS.toArray(Option[]::new));
+    };
+  }
+}
