@@ -1,6 +1,8 @@
 package dev.kelvin.backup.command;
 
 import dev.kelvin.backup.AtomicFile;
+import dev.kelvin.backup.BackupException;
+import dev.kelvin.backup.Reason;
 import dev.kelvin.backup.repository.Timeline;
 import dev.kelvin.backup.restore.RestoredStore;
 import dev.kelvin.backup.restore.StoreCursor;
@@ -83,18 +85,10 @@ final class RestoreCommand {
           "--prefix needs --at TIME|REVISION; kelvin backup list shows what there is");
     }
     var prefixRestore = new PrefixRestore(context.given(), context.session());
-    var timeline = TimelineChoice.choose(context.select(context.repository().timelines()), at);
-    var running = Timeline.idOf(new Cluster(context.session().client()).status().getClusterId());
+    var timeline = timelineForCluster();
     try (var store = restore(timeline)) {
       var point = store.point();
-      context
-          .output()
-          .note(
-              "read %s from timeline %s%s"
-                  .formatted(
-                      point,
-                      timeline.id(),
-                      running.equals(timeline.id()) ? "" : ", which is of another cluster"));
+      context.output().note("read " + point + " from timeline " + timeline.id());
       int exit =
           prefixRestore.run(
               (key, end) -> new StoreCursor(store.replay().reader(), key, end), point.revision());
@@ -103,6 +97,20 @@ final class RestoreCommand {
           .writeResultFile(new Restored(timeline.id(), point.revision(), point.time(), null));
       return exit;
     }
+  }
+
+  /** The keys of another cluster are written only on request. */
+  private Timeline timelineForCluster() throws IOException {
+    var running = Timeline.idOf(new Cluster(context.session().client()).status().getClusterId());
+    var id = context.options().text("--timeline").orElse(running);
+    return context.select(context.repository().timelines()).stream()
+        .filter(timeline -> timeline.id().equals(id))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new BackupException(
+                    Reason.NO_BACKUP,
+                    "the target has only backups of other clusters; choose one with --timeline"));
   }
 
   private RestoredStore restore(Timeline timeline) throws IOException {

@@ -6,6 +6,7 @@ import dev.kelvin.backup.writer.BackupWriter;
 import dev.kelvin.backup.writer.Cluster;
 import dev.kelvin.cli.Bytes;
 import dev.kelvin.cli.Exit;
+import dev.kelvin.commandline.UsageException;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 
@@ -19,7 +20,13 @@ final class WriteCommands {
     try (var cluster = new Cluster(context.session().client())) {
       var status = cluster.status();
       // The listing also names a fault of the target better than a large upload would.
-      cluster.requireNotBehind(repository.timeline(Timeline.idOf(status.getClusterId())));
+      var timeline = repository.timeline(Timeline.idOf(status.getClusterId()));
+      cluster.requireNotBehind(timeline);
+      var earlier = timeline.snapshots();
+      if (!earlier.isEmpty() && earlier.getLast().encrypted() && !repository.codec().encrypts()) {
+        throw new UsageException(
+            "the backups in this target are encrypted; give --recipient, or another target");
+      }
       var snapshot = cluster.saveSnapshot(repository, context.session()::progress);
       Cluster.formatAdvice(status).ifPresent(context.output()::note);
       return context

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Merges the parts of each past hour, which keeps listings short. It deletes only parts that are in
- * a bundle that it has uploaded, and never a bundle. So several can work on one timeline.
+ * an intact bundle, and never a bundle. So several can work on one timeline.
  */
 @NullMarked
 public final class Bundler {
@@ -27,7 +27,10 @@ public final class Bundler {
       throws IOException {
     for (var parts : groups(timeline, now.truncatedTo(ChronoUnit.HOURS))) {
       try {
-        repository.writeBundle(new Timeline(timeline.id(), parts));
+        var group = new Timeline(timeline.id(), parts);
+        if (!isBundled(repository, timeline, group.extent())) {
+          repository.writeBundle(group);
+        }
         for (var part : parts) {
           repository.target().delete(part.name());
         }
@@ -37,6 +40,21 @@ public final class Bundler {
             "the changes from " + hour(parts.getFirst()) + " on are not merged: " + e.getMessage());
       }
     }
+  }
+
+  /** Whether an earlier try failed only to delete the parts. */
+  private static boolean isBundled(Repository repository, Timeline timeline, Extent parts)
+      throws IOException {
+    for (var object : timeline.objects()) {
+      var extent = object.extent();
+      if (object.kind() == Kind.BUNDLE
+          && extent.touches(parts.after())
+          && extent.plus(parts).equals(extent)
+          && repository.fault(object).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static List<List<BackupObject>> groups(Timeline timeline, Instant currentHour) {

@@ -68,7 +68,7 @@ public final class Codec {
     }
   }
 
-  boolean encrypts() {
+  public boolean encrypts() {
     return !recipients.isEmpty();
   }
 

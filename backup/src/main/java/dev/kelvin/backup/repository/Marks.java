@@ -24,11 +24,25 @@ public final class Marks {
     return BY_POSITION.compare(one, other) < 0 ? other : one;
   }
 
+  /** The marks that leaders have put among the records of a page. */
+  public static List<Mark> recorded(ChangesResponse page) {
+    return page.getRecordsList().stream()
+        .filter(JournalRecord::hasMark)
+        .map(JournalRecord::getMark)
+        .toList();
+  }
+
   /** The marks of a page that are not beyond its end, in order. */
   public static List<Mark> of(ChangesResponse page) {
-    var recorded =
-        page.getRecordsList().stream().filter(JournalRecord::hasMark).map(JournalRecord::getMark);
-    return Stream.concat(recorded, Stream.of(page.getNow()))
+    var recorded = recorded(page);
+    // The clock of the node that answered can be behind the leader's.
+    long nowMillis =
+        recorded.stream()
+            .mapToLong(Mark::getTimeMillis)
+            .reduce(page.getNow().getTimeMillis(), Math::max);
+    return Stream.concat(
+            recorded.stream(),
+            Stream.of(page.getNow().toBuilder().setTimeMillis(nowMillis).build()))
         .filter(mark -> !isBefore(page.getThrough(), mark.getPosition()))
         .toList();
   }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /** Keeps all that is needed to restore the moments of a period that ends now. */
@@ -15,13 +16,17 @@ public record Retention(Repository repository, Duration period) {
 
   /** The objects before the newest intact snapshot that is older than the period. */
   public List<BackupObject> expired(Timeline timeline, Instant now) throws IOException {
+    Predicate<BackupObject> old =
+        object -> object.extent().end().time().isBefore(now.minus(period));
     for (var snapshot : timeline.snapshots().reversed()) {
-      if (snapshot.extent().end().time().isBefore(now.minus(period))) {
+      if (old.test(snapshot)) {
         var before =
             timeline.objects().stream()
                 .filter(object -> endsBefore(object.extent(), snapshot.extent()))
                 .toList();
-        if (before.isEmpty() || repository.fault(snapshot).isEmpty()) {
+        // A wrong clock can make a new snapshot look old.
+        if (before.isEmpty()
+            || (before.stream().allMatch(old) && repository.fault(snapshot).isEmpty())) {
           return before;
         }
       }

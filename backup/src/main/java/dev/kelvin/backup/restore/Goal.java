@@ -15,6 +15,7 @@ import dev.kelvin.proto.history.JournalPosition;
 import dev.kelvin.proto.history.Mark;
 import dev.kelvin.store.model.JournalPositions;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -29,6 +30,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 record Goal(JournalPosition least, JournalPosition limit, long latestMillis) {
+  /** Names have the time of any node. They only say where the search for a leader's mark begins. */
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
+
   /**
    * @param at empty for the newest state
    */
@@ -81,10 +85,11 @@ record Goal(JournalPosition least, JournalPosition limit, long latestMillis) {
             millis,
             timeline.objects().stream()
                 .map(object -> object.extent().mark())
-                .filter(mark -> mark.getTimeMillis() <= millis)
+                .filter(mark -> mark.getTimeMillis() <= millis - MAX_CLOCK_SKEW.toMillis())
                 .map(Mark::getPosition)
+                .filter(window.extent()::touches)
                 .max(ORDER)
-                .orElseThrow());
+                .orElse(window.extent().after()));
     var end = chain.read(search.found, search::visit);
     // If the chain broke before a later mark, changes before the time may be lost.
     boolean certain = search.passed || !isBefore(end, window.extent().through());
@@ -104,7 +109,7 @@ record Goal(JournalPosition least, JournalPosition limit, long latestMillis) {
     }
 
     boolean visit(ChangesResponse page) {
-      for (var mark : Marks.of(page)) {
+      for (var mark : Marks.recorded(page)) {
         passed |= mark.getTimeMillis() > millis;
         if (!passed && isBefore(found, mark.getPosition())) {
           found = mark.getPosition();

@@ -12,8 +12,10 @@ import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.backup.repository.Timeline;
 import dev.kelvin.cli.Bytes;
 import dev.kelvin.cli.Moment;
+import dev.kelvin.error.FileErrors;
 import dev.kelvin.proto.history.Mark;
 import dev.kelvin.store.SnapshotReplay;
+import dev.kelvin.store.snapshot.BadSnapshotFileException;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -62,12 +64,16 @@ public final class RestoredStore implements AutoCloseable {
             faults);
     try {
       store.advance(chain, goal, progress);
+      var reached = store.point();
       chain.faults().forEach(faults);
       if (isBefore(store.replay.reached(), goal.least())) {
         throw new BackupException(
-            Reason.DAMAGED, "changes are damaged or missing: " + Goal.goodUpTo(store.point()));
+            Reason.DAMAGED, "changes are damaged or missing: " + Goal.goodUpTo(reached));
       }
       return store;
+    } catch (BadSnapshotFileException e) {
+      store.close();
+      throw new BackupException(Reason.DAMAGED, FileErrors.reason(e));
     } catch (IOException | RuntimeException e) {
       store.close();
       throw e;
@@ -88,6 +94,8 @@ public final class RestoredStore implements AutoCloseable {
               + Bytes.size(snapshot.bytes()));
       try {
         return open(repository, snapshot);
+      } catch (BadSnapshotFileException e) {
+        faults.accept(snapshot.name() + ": " + e.getMessage());
       } catch (BackupException e) {
         e.rethrowUnless(Reason.DAMAGED);
         faults.accept(String.valueOf(e.getMessage()));
@@ -138,7 +146,7 @@ public final class RestoredStore implements AutoCloseable {
   }
 
   public Point point() {
-    return new Point(replay.reached().getRevision(), Instant.ofEpochMilli(mark.getTimeMillis()));
+    return new Point(replay.reader().revision(), Instant.ofEpochMilli(mark.getTimeMillis()));
   }
 
   public SnapshotReplay replay() {

@@ -43,14 +43,19 @@ public final class TimelineChoice {
     return covering.isEmpty() ? besideLast(begun) : covering;
   }
 
-  /** The last timeline, and those of clusters that ran at the same time. */
+  /**
+   * The last timeline, and those that it does not continue: they end later than it begins, or at a
+   * higher revision. So a cluster that was founded empty does not hide the lost one.
+   */
   private static List<Timeline> besideLast(List<Timeline> timelines) {
     var last = timelines.getLast();
-    var begin = last.span().from().time();
+    var begin = last.span().from();
     return timelines.stream()
         .filter(
             timeline ->
-                timeline.id().equals(last.id()) || timeline.span().to().time().isAfter(begin))
+                timeline.id().equals(last.id())
+                    || timeline.span().to().time().isAfter(begin.time())
+                    || timeline.span().to().revision() > begin.revision())
         .toList();
   }
 }

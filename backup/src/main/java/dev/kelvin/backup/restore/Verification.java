@@ -41,9 +41,9 @@ public record Verification(List<String> faults, boolean restored) {
     return new Verification(faults.stream().distinct().toList(), restored);
   }
 
-  /** Checks only the newest snapshot, which must exist, and the changes after it. */
-  public static Verification ofNewest(Repository repository, Timeline timeline) throws IOException {
-    var base = timeline.snapshots().getLast();
+  /** Checks only one snapshot, and the changes after it. */
+  public static Verification from(Repository repository, Timeline timeline, BackupObject base)
+      throws IOException {
     var later =
         timeline.objects().stream()
             .filter(

@@ -4,6 +4,7 @@ import dev.kelvin.backup.AtomicFile;
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Reason;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -14,6 +15,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -25,6 +27,16 @@ public record DirectoryTarget(Path root) implements Target {
   @Override
   public String url() {
     return "file://" + root;
+  }
+
+  @Override
+  public String identity() throws IOException {
+    var file = existingRoot().resolve("target-id");
+    if (Files.notExists(file)) {
+      AtomicFile.write(
+          file, out -> out.write(UUID.randomUUID().toString().getBytes(StandardCharsets.UTF_8)));
+    }
+    return Files.readString(file);
   }
 
   @Override

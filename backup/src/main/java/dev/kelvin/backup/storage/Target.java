@@ -14,10 +14,8 @@ import org.jspecify.annotations.NullMarked;
 public interface Target extends AutoCloseable {
   String url();
 
-  /** Tells this target from others, also from those with the same URL at another server. */
-  default String identity() {
-    return url();
-  }
+  /** Tells this target from others, also from those with the same URL elsewhere. */
+  String identity() throws IOException;
 
   /** Visits the name and the size in bytes of all objects below a folder, in any order. */
   void list(String folder, BiConsumer<String, Long> visitor) throws IOException;

@@ -47,7 +47,7 @@ public final class BackupWriter {
 
   /** Returns after {@link #stop}. */
   public void run() {
-    var hold = new Hold(repository.target());
+    var hold = new Hold();
     var renewal = new RepeatedTask(WriterState.Task.HOLD, state, clients, hold::renew);
     Thread.ofPlatform().daemon().name("hold").start(() -> repeat(HOLD_INTERVAL, List.of(renewal)));
 
@@ -55,8 +55,8 @@ public final class BackupWriter {
     var jobs =
         List.of(
             onTimeline(WriterState.Task.SNAPSHOTS, upkeep::snapshotIfDue),
-            onTimeline(WriterState.Task.UPKEEP, (_, catalog) -> upkeep.tidyIfDue(catalog)),
-            onTimeline(WriterState.Task.TEST, (_, catalog) -> upkeep.testIfDue(catalog)));
+            onTimeline(WriterState.Task.TEST, (_, catalog) -> upkeep.testIfDue(catalog)),
+            onTimeline(WriterState.Task.UPKEEP, (_, catalog) -> upkeep.tidyIfDue(catalog)));
     Thread.ofPlatform().daemon().name("upkeep").start(() -> repeat(UPKEEP_INTERVAL, jobs));
 
     var follower = new Follower(repository, state, hold, policy.continuous());

@@ -50,6 +50,7 @@ public final class Cluster implements AutoCloseable {
       new Method<>(Method.SNAPSHOT.path(), SnapshotPart.parser(), true, false);
 
   private final Client client;
+  private long snapshotsReceived;
 
   public Cluster(Client client) {
     this.client = client;
@@ -109,14 +110,18 @@ public final class Cluster implements AutoCloseable {
     }
   }
 
-  void hold(HoldRequest request) {
-    client.call(HistoryMethods.HOLD, request);
+  JournalPosition hold(HoldRequest request) {
+    return client.call(HistoryMethods.HOLD, request);
   }
 
   ChangesResponse changes(long clusterId, JournalPosition after) {
     return client.call(
         HistoryMethods.CHANGES,
         ChangesRequest.newBuilder().setClusterId(clusterId).setAfter(after).build());
+  }
+
+  long snapshotsReceived() {
+    return snapshotsReceived;
   }
 
   /** Uploads a snapshot that has all that was written before the call. */
@@ -167,6 +172,7 @@ public final class Cluster implements AutoCloseable {
             "Receiving the snapshot: " + Bytes.size(part.getRemainingBytes()) + " left");
       }
     }
+    snapshotsReceived++;
     var header = SnapshotFile.check(file).header();
     if (state == null) {
       state = earlierStatus(header.cluster(), header.revision(), header.savedAt());

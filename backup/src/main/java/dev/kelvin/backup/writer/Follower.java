@@ -1,5 +1,7 @@
 package dev.kelvin.backup.writer;
 
+import static dev.kelvin.store.model.JournalPositions.isBefore;
+
 import dev.kelvin.backup.Condition;
 import dev.kelvin.backup.Reason;
 import dev.kelvin.backup.repository.BackupObject.Kind;
@@ -10,6 +12,7 @@ import dev.kelvin.backup.repository.Timeline;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.history.JournalPosition;
+import dev.kelvin.proto.history.JournalRecord;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -19,6 +22,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class Follower {
+  private static final long CLOCK_SKEW_MILLIS = 1_000;
+
   private final Repository repository;
   private final WriterState state;
   private final Hold hold;
@@ -41,6 +46,7 @@ final class Follower {
     stream = Optional.empty();
     try {
       if (current.isEmpty()) {
+        hold.stay();
         current = connect(cluster);
       }
       if (current.isPresent()) {
@@ -113,14 +119,14 @@ final class Follower {
   /** Returns the stretch after which the cluster has all changes. */
   private Extent resume(Cluster cluster, long clusterId, Catalog catalog) throws IOException {
     var head = list(cluster, catalog).head();
-    hold.take(cluster, clusterId);
-    if (head.isPresent() && keepsChanges(cluster, clusterId, head.get().through())) {
+    var held = hold.take(cluster, clusterId, repository.target());
+    if (head.isPresent() && continues(cluster, clusterId, held, head.get())) {
       return head.get();
     }
     var base = saveSnapshot(cluster, catalog);
     if (head.isPresent()) {
       var text =
-          "gap from %s: the cluster no longer had these changes"
+          "gap from %s: the cluster no longer had these changes, or was set back"
               .formatted(new Span(head.get().end(), base.end()));
       catalog.add(
           repository.writeGap(
@@ -133,9 +139,22 @@ final class Follower {
     return base;
   }
 
-  private static boolean keepsChanges(Cluster cluster, long clusterId, JournalPosition after) {
+  /**
+   * Whether the cluster has the changes after the head, and the same history before it. One that
+   * was set back has an old hold, and has passed the positions since then a second time, and later.
+   */
+  private static boolean continues(
+      Cluster cluster, long clusterId, JournalPosition held, Extent head) {
     try {
-      cluster.changes(clusterId, after);
+      for (var at = held; isBefore(at, head.through()); ) {
+        var page = cluster.changes(clusterId, at);
+        if (page.getThrough().equals(at)
+            || page.getRecordsList().stream().anyMatch(entry -> contradicts(entry, head))) {
+          return false;
+        }
+        at = page.getThrough();
+      }
+      cluster.changes(clusterId, head.through());
       return true;
     } catch (ServerException e) {
       if (Cluster.says(e, ApiError.CHANGES_GONE)) {
@@ -143,6 +162,18 @@ final class Follower {
       }
       throw e;
     }
+  }
+
+  private static boolean contradicts(JournalRecord entry, Extent head) {
+    if (entry.hasEvent()) {
+      return false;
+    }
+    var end = head.through();
+    if (entry.getSequence() > end.getSequence()) {
+      return entry.getRevision() < end.getRevision();
+    }
+    return entry.getRevision() > end.getRevision()
+        || entry.getMark().getTimeMillis() > head.mark().getTimeMillis() + CLOCK_SKEW_MILLIS;
   }
 
   private Extent saveSnapshot(Cluster cluster, Catalog catalog) throws IOException {

@@ -6,6 +6,7 @@ import dev.kelvin.client.ServerException;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.history.HoldRequest;
 import dev.kelvin.proto.history.JournalPosition;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,29 +21,29 @@ import org.jspecify.annotations.NullMarked;
 final class Hold {
   private static final Duration RENEWAL = Duration.ofMinutes(1);
 
-  private final String name;
-
   /** Only the follower writes it. */
   private volatile Optional<HoldRequest> wanted = Optional.empty();
 
   private Optional<HoldRequest> sent = Optional.empty();
   private Instant nextRenewal = Instant.MIN;
 
-  /** Writers with the same target share the hold. */
-  Hold(Target target) {
-    name =
-        "backup-"
-            + Hashing.sha256()
-                .hashString(target.identity(), StandardCharsets.UTF_8)
-                .toString()
-                .substring(0, 16);
+  /** Begins to hold now, unless a writer with this target does so already. Returns the position. */
+  JournalPosition take(Cluster cluster, long clusterId, Target target) throws IOException {
+    var digest = Hashing.sha256().hashString(target.identity(), StandardCharsets.UTF_8);
+    var request =
+        HoldRequest.newBuilder()
+            .setClusterId(clusterId)
+            .setName("backup-" + Long.toHexString(digest.asLong()))
+            .build();
+    var position = cluster.hold(request);
+    wanted = Optional.of(request);
+    return position;
   }
 
-  /** Begins to hold now, unless the cluster has the hold already. */
-  void take(Cluster cluster, long clusterId) {
-    var request = HoldRequest.newBuilder().setClusterId(clusterId).setName(name).build();
-    cluster.hold(request);
-    wanted = Optional.of(request);
+  /** Only renews the hold from now on. */
+  void stay() {
+    var held = wanted;
+    wanted = held.map(request -> request.toBuilder().clearPosition().build());
   }
 
   void moveTo(JournalPosition uploaded) {

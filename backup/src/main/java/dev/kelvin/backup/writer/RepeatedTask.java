@@ -14,10 +14,13 @@ import org.jspecify.annotations.Nullable;
 /** A step that a writer repeats. It reports a failure, and tries again with a new client. */
 @NullMarked
 final class RepeatedTask {
-  /** The pause after a failure that does not pass by itself. Each try can take a snapshot. */
+  /** The pause after a failure that does not pass by itself. */
   private static final Duration FIRST_BACK_OFF = Duration.ofSeconds(2);
 
   private static final Duration LONGEST_BACK_OFF = Duration.ofSeconds(30);
+
+  /** After a try that has taken a snapshot in vain. */
+  private static final Duration LONGEST_COSTLY_BACK_OFF = Duration.ofMinutes(10);
 
   /** One round of a task. */
   interface Step {
@@ -39,10 +42,15 @@ final class RepeatedTask {
     this.step = step;
   }
 
+  private long snapshotsReceived() {
+    return cluster == null ? 0 : cluster.snapshotsReceived();
+  }
+
   void run() {
     if (Instant.now().isBefore(nextTry)) {
       return;
     }
+    long snapshots = snapshotsReceived();
     try {
       if (cluster == null) {
         cluster = new Cluster(clients.get());
@@ -51,16 +59,21 @@ final class RepeatedTask {
       state.succeeded(name);
       backOff = FIRST_BACK_OFF;
     } catch (IOException | RuntimeException e) {
+      boolean costly = snapshotsReceived() > snapshots;
       if (cluster != null) {
         cluster.close();
         cluster = null;
       }
       var failure = Condition.of(e);
       state.failed(name, failure);
-      if (failure.reason() != Reason.TARGET_UNREACHABLE
-          && failure.reason() != Reason.CLUSTER_UNREACHABLE) {
+      boolean outage =
+          failure.reason() == Reason.TARGET_UNREACHABLE
+              || failure.reason() == Reason.CLUSTER_UNREACHABLE;
+      if (costly || !outage || name == WriterState.Task.UPKEEP) {
         nextTry = Instant.now().plus(backOff);
-        backOff = Comparators.min(backOff.multipliedBy(2), LONGEST_BACK_OFF);
+        backOff =
+            Comparators.min(
+                backOff.multipliedBy(2), costly ? LONGEST_COSTLY_BACK_OFF : LONGEST_BACK_OFF);
       }
     }
   }

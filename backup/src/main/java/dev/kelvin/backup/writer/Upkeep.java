@@ -35,6 +35,7 @@ final class Upkeep {
   private Instant lastSnapshot = Instant.EPOCH;
 
   private boolean chainDamaged;
+  private boolean testFailed;
 
   Upkeep(Repository repository, WriterState state, Policy policy) {
     this.repository = repository;
@@ -48,7 +49,11 @@ final class Upkeep {
     var snapshot = cluster.saveSnapshot(repository, _ -> {});
     catalog.add(snapshot);
     state.log(
-        "saved a snapshot at " + snapshot.extent().end() + ", " + Bytes.size(snapshot.bytes()));
+        "saved a snapshot at "
+            + snapshot.extent().end()
+            + ", "
+            + Bytes.size(snapshot.bytes())
+            + (snapshot.encrypted() ? ", encrypted" : ", not encrypted"));
     return snapshot.extent();
   }
 
@@ -71,8 +76,10 @@ final class Upkeep {
         || !windows.getLast().extent().touches(timeline.extent().through())) {
       return true;
     }
-    var last = Comparators.max(lastSnapshot, timeline.snapshots().getLast().extent().end().time());
-    return policy.snapshots().next(last).isBefore(Instant.now());
+    var newest = timeline.snapshots().getLast();
+    var last = Comparators.max(lastSnapshot, newest.extent().end().time());
+    return newest.encrypted() != repository.codec().encrypts()
+        || policy.snapshots().next(last).isBefore(Instant.now());
   }
 
   void tidyIfDue(Catalog catalog) throws IOException {
@@ -80,9 +87,13 @@ final class Upkeep {
     if (now.isBefore(nextTidying)) {
       return;
     }
-    var pruned = new Retention(repository, policy.retention()).prune(catalog.refresh(), now);
-    if (!pruned.isEmpty()) {
-      state.log("deleted " + pruned.size() + " expired objects");
+    boolean untested = policy.tests().isPresent() && nextTest.equals(Instant.MIN);
+    // The old chain may be the last that can be read.
+    if (!untested && !testFailed) {
+      var pruned = new Retention(repository, policy.retention()).prune(catalog.refresh(), now);
+      if (!pruned.isEmpty()) {
+        state.log("deleted " + pruned.size() + " expired objects");
+      }
     }
     Bundler.merge(repository, catalog.refresh(), now, state::log);
     catalog.refresh();
@@ -101,6 +112,9 @@ final class Upkeep {
     var now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
     var end = timeline.extent().end();
     boolean ok = verification.faults().isEmpty();
+    // If a new snapshot does not help, further ones would only fill the target.
+    chainDamaged |= !ok && !testFailed;
+    testFailed = !ok;
     var success =
         verification.restored()
             ? "the test restored " + end
@@ -118,9 +132,17 @@ final class Upkeep {
 
   private Verification verify(Timeline timeline) throws IOException {
     try {
-      var verification = Verification.ofNewest(repository, timeline);
-      chainDamaged = !verification.faults().isEmpty();
-      return verification;
+      var window = timeline.windows().getLast().extent();
+      var snapshots =
+          timeline.snapshots().stream()
+              .filter(snapshot -> window.touches(snapshot.extent().after()))
+              .toList();
+      var newest = Verification.from(repository, timeline, snapshots.getLast());
+      if (testFailed || snapshots.size() < 2 || !newest.faults().isEmpty()) {
+        return newest;
+      }
+      // Few changes follow a snapshot that was just taken.
+      return Verification.from(repository, timeline, snapshots.get(snapshots.size() - 2));
     } catch (IOException | RuntimeException e) {
       var failure = Condition.of(e);
       if (failure.reason() == Reason.TARGET_UNREACHABLE) {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
@@ -101,14 +102,8 @@ class BackupChainIT {
     try (var s3 = new S3Server(directory);
         var writer = writer()) {
       var early = writeParts(writer, 100);
-      var time = Instant.now();
-      nodes
-          .all
-          .getFirst()
-          .await(
-              "a later mark",
-              Duration.ofSeconds(1),
-              () -> Instant.now().isAfter(time.plusMillis(1)));
+      var time = nodes.awaitMark();
+
       var last = writeParts(writer, 1000);
       var inS3 = s3.backup("http", "s3://target", nodes);
       assertEquals(last, inS3.restore());
@@ -136,6 +131,64 @@ class BackupChainIT {
         assertEquals(last.revision(), store.point().revision());
         assertEquals(List.of(), faults);
       }
+    }
+  }
+
+  @Test
+  void partsThatAMergeCouldNotDeleteAreNotBundledAgain() throws IOException {
+    try (var writer = writer()) {
+      var last = writeParts(writer, 5);
+      var left = new HashMap<Path, byte[]>();
+      for (var part : backup.files(".pb.zst").subList(2, 5)) {
+        left.put(part, Files.readAllBytes(part));
+      }
+      writer.merge();
+      var bundles = backup.files(".zip");
+      for (var part : left.entrySet()) {
+        Files.write(part.getKey(), part.getValue());
+      }
+      writer.merge();
+      assertEquals(bundles, backup.files(".zip"));
+      assertEquals(last, backup.restore());
+    }
+  }
+
+  @Test
+  void aNodeWithASlowClockMisleadsNeitherRestoreNorRetention() throws IOException {
+    try (var writer = writer()) {
+      var before = writeParts(writer, 1);
+      var time = nodes.awaitMark();
+      writeParts(writer, 1);
+      backdate(backup.files(".pb.zst").getLast(), Duration.ofSeconds(30));
+      writeParts(writer, 1);
+      assertEquals(before, backup.restore("--at=" + time));
+
+      backup.ok("save");
+      backdate(backup.files(".db.zst").getLast(), Duration.ofDays(30));
+      assertEquals(0, backup.ok("prune", "--retention=7d").get("objects").getAsInt());
+    }
+  }
+
+  private static void backdate(Path object, Duration age) throws IOException {
+    var time = Instant.now().minus(age).toString().replaceAll("[-:]", "").substring(0, 15);
+    Files.move(object, Path.of(object.toString().replaceAll("\\d{8}T\\d{6}", time)));
+  }
+
+  @Test
+  void anEmptyClusterDoesNotHideTheLostOne() throws IOException {
+    long revision = nodes.put("key", "value");
+    var lost = backup.ok("save").get("timeline").getAsString();
+    try (var empty = new Nodes(directory, 1)) {
+      var ofEmpty = Backup.inDirectory(directory, empty.endpoints());
+      ofEmpty.fails("NoBackup", "--timeline", "restore", "--at=" + revision, "--prefix=", "--yes");
+      ofEmpty.ok("save");
+      ofEmpty.restoreFails("AmbiguousTimeline", lost);
+      assertEquals(
+          0,
+          ofEmpty
+              .run("restore", "--at=" + revision, "--prefix=", "--yes", "--timeline=" + lost)
+              .exit());
+      assertEquals(nodes.state().keys().size(), empty.state().keys().size());
     }
   }
 
@@ -223,6 +276,7 @@ class BackupChainIT {
       assertEquals(List.of(), backup.files(".zst"));
       writer.merge();
       assertFalse(backup.ok("verify").get("restored").getAsBoolean());
+      backup.fails("InvalidOption", "give --recipient", "save");
       backup.restoreFails("WrongIdentity", "--identity FILE");
       backup.restoreFails("WrongIdentity", "no key", "--identity=" + directory.resolve("stranger"));
       assertEquals(last, backup.restore("--identity=" + directory.resolve("first")));

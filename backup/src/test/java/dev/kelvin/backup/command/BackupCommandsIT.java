@@ -3,24 +3,34 @@ package dev.kelvin.backup.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import dev.kelvin.backup.writer.SteppedWriter;
+import dev.kelvin.checker.process.NodeProcess;
+import dev.kelvin.checker.process.ServerProcess;
 import dev.kelvin.checker.process.TestCa;
+import dev.kelvin.client.Client;
+import dev.kelvin.client.Credentials;
+import dev.kelvin.client.Endpoint;
 import dev.kelvin.client.Method;
 import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Large data, S3's refusals, and a cluster in the old format. */
+/** Backups of clusters that each test has for itself. */
 @Tag("slow")
 class BackupCommandsIT {
   @TempDir Path directory;
@@ -91,6 +101,84 @@ class BackupCommandsIT {
           .fails("BucketMissing", "no bucket absent", "save", trust);
       System.setProperty("aws.secretAccessKey", "wrong");
       backup.fails("WrongCredentials", "refuses the credentials", "save", trust);
+    }
+  }
+
+  private static int run(String... command) throws Exception {
+    return ServerProcess.command(List.of(command)).start().waitFor();
+  }
+
+  private static int kelvin(Nodes nodes, String line) throws Exception {
+    return run(
+        Stream.concat(
+                Stream.of(NodeProcess.KELVIN.toString(), "--endpoints=" + nodes.endpoints()),
+                Splitter.on(' ').splitToStream(line))
+            .toArray(String[]::new));
+  }
+
+  @Test
+  void passwordsAndRightsComeBackFromTheChanges() throws Exception {
+    try (var nodes = new Nodes(directory, 1);
+        var root =
+            new Client(
+                Endpoint.parseList(nodes.endpoints()),
+                Duration.ofSeconds(30),
+                Optional.empty(),
+                Optional.of(new Credentials("root", "secret")))) {
+      var backup = Backup.inDirectory(directory, nodes.endpoints());
+      try (var writer = new SteppedWriter(directory.resolve("target"), root)) {
+        for (var line :
+            List.of(
+                "user add root:secret",
+                "user add app:word",
+                "role add app",
+                "user grant-role app app",
+                "auth enable",
+                "role grant-permission app readwrite own --user=root:secret")) {
+          assertEquals(0, kelvin(nodes, line), line);
+        }
+        writer.upload();
+      }
+      backup.fails("ClusterRefused", "the role root", "save", "--user=app:word");
+      backup.restore();
+      try (var restored =
+          new Nodes(directory, 1, "--from-snapshot", backup.restoredFile().toString())) {
+        assertEquals(0, kelvin(restored, "put own value --user=app:word"));
+        assertEquals(1, kelvin(restored, "put other value --user=app:word"));
+      }
+    }
+  }
+
+  @Test
+  void aClusterThatWasSetBackDoesNotContinueItsOldFuture() throws Exception {
+    try (var nodes = new Nodes(directory, 1)) {
+      var backup = Backup.inDirectory(directory, nodes.endpoints());
+      var node = nodes.all.getFirst();
+      var data = node.storeDirectory().getParent();
+      var copy = directory.resolve("copy");
+      try (var writer = new SteppedWriter(directory.resolve("target"), nodes.client)) {
+        node.stop();
+        assertEquals(0, run("cp", "-R", data.toString(), copy.toString()));
+        node.start().awaitReady();
+        nodes.put("first future", "");
+        nodes.awaitMark();
+        writer.upload();
+      }
+      var beyondSkew = Instant.now().plusSeconds(1);
+      node.kill();
+      node.wipe();
+      Files.move(copy, data);
+      node.start().awaitReady();
+      backup.fails("Failed", "behind its backup", "save");
+
+      node.await("a later time", Duration.ofSeconds(2), () -> Instant.now().isAfter(beyondSkew));
+      for (int i = 0; i < 2; i++) {
+        nodes.put("second future " + i, "");
+        nodes.awaitMark();
+      }
+      new SteppedWriter(directory.resolve("target"), nodes.client).close();
+      assertEquals(nodes.state(), backup.restore());
+      assertTrue(backup.run("list").out().contains("GAP"));
     }
   }
 

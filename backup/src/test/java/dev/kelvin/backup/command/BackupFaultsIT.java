@@ -82,7 +82,8 @@ class BackupFaultsIT {
             history.revisions.tailMap(history.revisions.firstKey().plusSeconds(11)).keySet());
     Collections.shuffle(times);
     for (var time : times.subList(0, 5)) {
-      var restored = backup.restore("--at=" + time);
+      // Marks have whole milliseconds.
+      var restored = backup.restore("--at=" + time.minusMillis(1));
       assertTrue(restored.revision() <= history.revisions.get(time), "written after " + time);
       assertTrue(
           restored.revision() >= history.revisions.floorEntry(time.minusSeconds(10)).getValue(),

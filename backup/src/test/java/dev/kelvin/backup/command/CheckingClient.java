@@ -22,7 +22,7 @@ final class CheckingClient implements AutoCloseable {
   /** The last state of each revision. */
   final NavigableMap<Long, State> states = new TreeMap<>();
 
-  /** The revision after the request that was sent at a time. */
+  /** The revision before the request that was sent at a time. */
   final NavigableMap<Instant, Long> revisions = new TreeMap<>();
 
   private final Random random = new Random();
@@ -40,7 +40,7 @@ final class CheckingClient implements AutoCloseable {
     for (int step = 1;
         !Uninterruptibles.awaitUninterruptibly(stopping, Duration.ofMillis(25));
         step++) {
-      var sent = Instant.now();
+      revisions.put(Instant.now(), state.revision());
       try {
         change(step, state);
       } catch (UnknownOutcomeException e) {
@@ -48,14 +48,13 @@ final class CheckingClient implements AutoCloseable {
       }
       state = nodes.state();
       states.put(state.revision(), state);
-      revisions.put(sent, state.revision());
     }
   }
 
   private void change(int step, State state) {
     var key = random.nextInt(5) + "/" + random.nextInt(10);
     long lease = 1L + random.nextInt(6);
-    boolean granted = state.leases().contains(lease);
+    boolean granted = state.leaseTtlSeconds().containsKey(lease);
     var user = "user" + random.nextInt(6);
     var client = nodes.client;
     int kind = random.nextInt(10);
@@ -66,7 +65,8 @@ final class CheckingClient implements AutoCloseable {
     } else if (kind == 1 && granted) {
       client.call(Method.REVOKE, LeaseRevokeRequest.newBuilder().setID(lease).build());
     } else if (kind == 1) {
-      client.call(Method.GRANT, LeaseGrantRequest.newBuilder().setID(lease).setTTL(3600).build());
+      client.call(
+          Method.GRANT, LeaseGrantRequest.newBuilder().setID(lease).setTTL(3600L + step).build());
     } else if (kind == 2 && state.users().contains(user)) {
       client.call(Method.USER_DELETE, AuthUserDeleteRequest.newBuilder().setName(user).build());
     } else if (kind == 2) {

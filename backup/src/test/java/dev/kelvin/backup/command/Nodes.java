@@ -5,15 +5,21 @@ import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.checker.process.Place;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.Endpoint;
+import dev.kelvin.client.HistoryMethods;
 import dev.kelvin.client.Method;
 import dev.kelvin.proto.etcdserverpb.CompactionRequest;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
+import dev.kelvin.proto.history.VersionsRequest;
+import dev.kelvin.proto.mvccpb.KeyValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -70,6 +76,24 @@ final class Nodes implements AutoCloseable {
 
   void compact(long revision) {
     client.call(Method.COMPACT, CompactionRequest.newBuilder().setRevision(revision).build());
+  }
+
+  /** Returns a past time by which the leader has dated the last put. */
+  Instant awaitMark() {
+    var lastKey =
+        Collections.max(state().keys(), Comparator.comparingLong(KeyValue::getModRevision))
+            .getKey();
+    all.getFirst()
+        .await(
+            "a mark",
+            Duration.ofSeconds(30),
+            () -> {
+              var versions = VersionsRequest.newBuilder().setKey(lastKey).build();
+              long markMillis =
+                  client.call(HistoryMethods.VERSIONS, versions).getVersions(0).getTimeMillis();
+              return markMillis > 0 && markMillis < System.currentTimeMillis();
+            });
+    return Instant.now().minusMillis(1);
   }
 
   State state() {

@@ -7,6 +7,7 @@ import dev.kelvin.client.Method;
 import dev.kelvin.proto.etcdserverpb.AuthUserListRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseLeasesRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseStatus;
+import dev.kelvin.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.store.SnapshotReplay;
@@ -14,11 +15,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /** What a restore must bring back. */
-record State(long revision, List<KeyValue> keys, Set<Long> leases, Set<String> users) {
+record State(
+    long revision, List<KeyValue> keys, Map<Long, Long> leaseTtlSeconds, Set<String> users) {
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
   /** Nobody may write meanwhile. */
@@ -32,8 +35,15 @@ record State(long revision, List<KeyValue> keys, Set<Long> leases, Set<String> u
     return new State(
         range.getHeader().getRevision(),
         range.getKvsList(),
-        leases.stream().map(LeaseStatus::getID).collect(Collectors.toSet()),
+        leases.stream()
+            .collect(Collectors.toMap(LeaseStatus::getID, lease -> ttlSeconds(client, lease))),
         Set.copyOf(users));
+  }
+
+  private static long ttlSeconds(Client client, LeaseStatus lease) {
+    return client
+        .call(Method.TIME_TO_LIVE, LeaseTimeToLiveRequest.newBuilder().setID(lease.getID()).build())
+        .getGrantedTTL();
   }
 
   static State ofSnapshot(Path file, Path work) throws IOException {
@@ -47,7 +57,8 @@ record State(long revision, List<KeyValue> keys, Set<Long> leases, Set<String> u
       return new State(
           store.revision(),
           keys,
-          store.leases().stream().map(lease -> lease.id()).collect(Collectors.toSet()),
+          store.leases().stream()
+              .collect(Collectors.toMap(lease -> lease.id(), lease -> lease.ttl())),
           store.auth().users().stream().map(user -> user.getName()).collect(Collectors.toSet()));
     }
   }

@@ -19,7 +19,7 @@ import java.util.Optional;
 public final class SteppedWriter implements AutoCloseable {
   private final Repository repository;
   private final Cluster cluster;
-  private final Hold hold;
+  private final Hold hold = new Hold();
   private final Follower follower;
 
   /** Takes the first snapshot. */
@@ -31,7 +31,7 @@ public final class SteppedWriter implements AutoCloseable {
             new WorkDirectory(Files.createTempDirectory(target.getParent(), "work")));
     cluster = new Cluster(client);
     // All share one hold, because a cluster takes only a few.
-    hold = new Hold(new DirectoryTarget(Path.of("/")));
+    Files.writeString(target.resolve("target-id"), "shared");
     follower =
         new Follower(
             repository,
