@@ -1,6 +1,9 @@
 {{- $name := .Values.name | default .Release.Name }}
+{{- /* A cluster that follows an etcd is not Ready before the cutover. */}}
+{{- $etcd := (.Values.bootstrap).fromEtcd }}
+{{- $follows := and $etcd (or (not $etcd.cutover) $etcd.abandon) }}
 {{- /* Older versions would run the pod. */}}
-{{- if and .Values.waitJob.enabled (not .Values.paused) (semverCompare ">=1.32.0-0" .Capabilities.KubeVersion.Version) }}
+{{- if and .Values.waitJob.enabled (not .Values.paused) (not $follows) (semverCompare ">=1.32.0-0" .Capabilities.KubeVersion.Version) }}
 {{- $inherited := .Values.inheritedMetadata | default dict }}
 apiVersion: batch/v1
 kind: Job

@@ -46,6 +46,10 @@ spec:
       name: Age
       priority: 0
       type: date
+    - jsonPath: .status.clusterFormat
+      name: Format
+      priority: 1
+      type: integer
     - jsonPath: .status.clusterId
       name: Cluster-ID
       priority: 1
@@ -199,13 +203,60 @@ spec:
                       rule: self.all(u, !(u.name in ['root', 'kelvin-operator']))
                 type: object
               bootstrap:
-                description: How the cluster is created. After that, this field has
+                description: Where the first data of the cluster comes from. Without
+                  this field, it starts empty. Once it has the data, this field has
                   no effect.
                 properties:
+                  fromEtcd:
+                    description: A running etcd. The new cluster copies it, follows
+                      it with the same revisions, and takes no writes before the cutover.
+                    properties:
+                      abandon:
+                        description: Set it to true to give the migration up. etcd
+                          goes on as before, and this cluster is of no further use.
+                        type: boolean
+                      cutover:
+                        description: Set it to 1 to stop all writes in etcd, compare
+                          the keys and open this cluster. Each number is tried once.
+                          To try again after a failure, raise it.
+                        maximum: 2.147483647E9
+                        minimum: 1.0
+                        type: integer
+                      endpoints:
+                        description: Client URLs of etcd, for example https://etcd.shop.svc:2379.
+                        items:
+                          pattern: ^https?://[^,/@ ]+:[0-9]+$
+                          type: string
+                        maxItems: 16
+                        minItems: 1
+                        type: array
+                      tlsSecretName:
+                        description: Secret with etcd's CA (ca.crt), with a client
+                          certificate (tls.crt, tls.key), or with both.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                      userSecretName:
+                        description: Secret with the keys username and password, of
+                          a user who has the role root in etcd. Needs spec.auth.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                    required:
+                    - endpoints
+                    type: object
+                    x-kubernetes-validations:
+                    - message: with fromEtcd.tlsSecretName, all endpoints begin with
+                        https://
+                      rule: self.endpoints.all(e, e.startsWith('https://')) || !has(self.tlsSecretName)
+                    - message: 'fromEtcd.abandon is final: to migrate again, create
+                        another KvCluster'
+                      rule: self.?abandon.orValue(false) || !oldSelf.?abandon.orValue(false)
                   fromSnapshot:
-                    description: A snapshot of another Kelvin cluster, saved with
-                      etcdctl snapshot save. The new cluster starts with its data.
-                      Without this field, the cluster starts empty.
+                    description: A snapshot of Kelvin or etcd, saved with etcdctl
+                      snapshot save. The new cluster starts with its data.
                     properties:
                       bumpRevision:
                         description: Number of revisions to skip after the revision
@@ -251,6 +302,19 @@ spec:
                         !self.path.startsWith(''../'') && !self.path.contains(''/../'')
                         && !self.path.endsWith(''/..'')'
                 type: object
+                x-kubernetes-validations:
+                - message: 'a cluster has one origin: set only one field of bootstrap'
+                  rule: '[has(self.fromSnapshot), has(self.fromEtcd)].filter(given,
+                    given).size() <= 1'
+              clusterFormat:
+                description: 'Format of the cluster''s data: 1 or 2. Without this
+                  field, a new cluster gets 2, and an existing one keeps its format.
+                  With 2, the operator switches as soon as all members can follow.
+                  There is no way back, neither to format 1 nor to a version that
+                  knows only that.'
+                maximum: 2.0
+                minimum: 1.0
+                type: integer
               image:
                 description: Image to use instead of the default one, for example
                   from your own registry. It cannot be combined with version. A change
@@ -1848,6 +1912,57 @@ spec:
                 - message: storage.storageClassName is for volumes; leave it away
                     with storage.ephemeral
                   rule: '!(has(self.ephemeral) && has(self.storageClassName))'
+              taskResources:
+                description: 'CPU and memory of each container that migrates, backs
+                  up or restores the cluster. Default: requests of 50m and 192Mi,
+                  and a limit of 768Mi.'
+                properties:
+                  claims:
+                    items:
+                      properties:
+                        name:
+                          type: string
+                        request:
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    type: array
+                  limits:
+                    additionalProperties:
+                      anyOf:
+                      - type: integer
+                      - type: string
+                      maxLength: 64
+                      x-kubernetes-int-or-string: true
+                      x-kubernetes-validations:
+                      - message: a quantity is a number with a unit, such as 500m,
+                          512Mi or 2Gi
+                        rule: 'type(self) == int ? self >= 0 : isQuantity(self) &&
+                          !quantity(self).isLessThan(quantity(''0''))'
+                    maxProperties: 256
+                    type: object
+                  requests:
+                    additionalProperties:
+                      anyOf:
+                      - type: integer
+                      - type: string
+                      maxLength: 64
+                      x-kubernetes-int-or-string: true
+                      x-kubernetes-validations:
+                      - message: a quantity is a number with a unit, such as 500m,
+                          512Mi or 2Gi
+                        rule: 'type(self) == int ? self >= 0 : isQuantity(self) &&
+                          !quantity(self).isLessThan(quantity(''0''))'
+                    maxProperties: 256
+                    type: object
+                type: object
+                x-kubernetes-validations:
+                - message: resources.requests must not be above resources.limits
+                  rule: '!has(self.requests) || !has(self.limits) || self.requests.all(k,
+                    !(k in self.limits) || !isQuantity(string(self.requests[k])) ||
+                    !isQuantity(string(self.limits[k])) || quantity(string(self.requests[k])).compareTo(quantity(string(self.limits[k])))
+                    <= 0)'
               tls:
                 description: 'TLS on all ports. An empty object is enough: the operator
                   makes the certificates, renews them, and leaves one for applications
@@ -1947,6 +2062,11 @@ spec:
                 read and write'
               rule: has(self.auth) || !has(self.tls) || !has(self.tls.clientCertificates)
                 || self.tls.clientCertificates != 'None'
+            - message: 'an etcd with users needs auth: {} in this spec, or everybody
+                could read its keys here'
+              rule: has(self.auth) || !self.?bootstrap.fromEtcd.userSecretName.hasValue()
+            - message: bootstrap.fromEtcd needs clusterFormat 2
+              rule: self.?clusterFormat.orValue(2) == 2 || !self.?bootstrap.fromEtcd.hasValue()
           status:
             default:
               conditions: []
@@ -1973,6 +2093,11 @@ spec:
                 description: Time at which the certificates expire. The operator renews
                   its own long before.
                 type: string
+              clusterFormat:
+                description: Format of the cluster's data.
+                maximum: 2.147483647E9
+                minimum: -2.147483648E9
+                type: integer
               clusterId:
                 description: ID of the cluster, in hexadecimal.
                 type: string
@@ -2044,6 +2169,26 @@ spec:
                       type: string
                   type: object
                 type: array
+              migration:
+                description: The migration that spec.bootstrap.fromEtcd asks for.
+                properties:
+                  cutover:
+                    description: Number of the last cutover that was begun. The operator
+                      begins only higher ones.
+                    maximum: 2.147483647E9
+                    minimum: -2.147483648E9
+                    type: integer
+                  cutoverFailure:
+                    description: Why that cutover has failed.
+                    type: string
+                  lagRevisions:
+                    description: Number of revisions that the cluster is behind the
+                      last one that it has heard of from etcd.
+                    type: integer
+                  phase:
+                    description: Starting, Following, CuttingOver, Done or Abandoned.
+                    type: string
+                type: object
               observedGeneration:
                 description: Generation of the spec that this status describes.
                 type: integer
@@ -2141,6 +2286,20 @@ spec:
             || quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size))
             >= 0 || has(self.status) && has(self.status.storageCapacity) && quantity(self.spec.storage.size).compareTo(quantity(self.status.storageCapacity))
             >= 0
+        - fieldPath: .spec.clusterFormat
+          message: 'clusterFormat 1 is for a new KvCluster, or for one whose status
+            shows it: there is no way back from 2'
+          rule: self.spec.?clusterFormat.orValue(0) != 1 || oldSelf.spec.?clusterFormat.orValue(0)
+            == 1 || self.?status.clusterFormat.orValue(0) == 1
+        - fieldPath: .spec.bootstrap.fromEtcd.cutover
+          message: 'the cutover stops all writes in etcd: create the KvCluster without
+            it, and set it when the cluster follows'
+          rule: self.?status.observedGeneration.orValue(-1) >= 0 || !self.spec.?bootstrap.fromEtcd.cutover.hasValue()
+        - fieldPath: .spec.bootstrap.fromEtcd.abandon
+          message: 'the cutover is done, so the migration cannot be abandoned: a snapshot
+            is the way back to etcd'
+          rule: '!self.spec.?bootstrap.fromEtcd.abandon.orValue(false) || oldSelf.spec.?bootstrap.fromEtcd.abandon.orValue(false)
+            || self.?status.migration.phase.orValue('''') != ''Done'''
     served: true
     storage: true
     subresources:

@@ -53,10 +53,14 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
   verbs: [get, list, watch, create, patch, delete]
-# By which Helm 3 waits for a cluster.
+# They migrate and back up clusters.
+- apiGroups: [apps]
+  resources: [deployments]
+  verbs: [get, list, create, patch, delete]
 - apiGroups: [batch]
   resources: [jobs]
-  verbs: [list, watch]
+  verbs: [get, list, watch, create, delete]
+# By which Helm 3 waits for a cluster.
 - apiGroups: [batch]
   resources: [jobs/status]
   verbs: [update]

@@ -118,6 +118,23 @@ final class Cluster {
             .formatted(name));
   }
 
+  /** A field of its status as text, such as {@code migration.phase}; empty if it is not there. */
+  String field(String path) {
+    return Objects.toString(resource().get((Object[]) ("status." + path).split("\\.")), "");
+  }
+
+  void awaitField(String path, String value) {
+    Await.until(
+        "%s: %s is %s".formatted(name, path, value), PATIENCE, () -> field(path), value::equals);
+  }
+
+  /** Runs the command line in the first pod, which has the certificates. */
+  Shell.Said kelvin(String user, String arguments) {
+    return scenario.attempt(
+        "exec %s-0 -c kelvin -- kelvin %s --timeout 30s --user=%s"
+            .formatted(name, arguments, user));
+  }
+
   /** One of a status' conditions. */
   record Condition(String status, String reason, String message) {}
 

@@ -66,6 +66,20 @@ final class Scenario
     return shell.attempt(command(arguments));
   }
 
+  /** Creates or changes a Secret. Its content is a map in YAML. */
+  void secret(String name, String content) {
+    kubectl(
+        """
+        apply -f - <<'END'
+        apiVersion: v1
+        kind: Secret
+        metadata: {name: %s}
+        stringData: %s
+        END
+        """
+            .formatted(name, content));
+  }
+
   private String command(String arguments) {
     return "kubectl --namespace %s %s".formatted(namespace, arguments);
   }
@@ -101,6 +115,7 @@ final class Scenario
             command("get events --sort-by=.metadata.creationTimestamp"),
             command("logs -l app.kubernetes.io/name=kelvin --tail=60 --prefix --timestamps=false"),
             command("logs -l app.kubernetes.io/name=kelvin --tail=30 --prefix --previous"),
+            command("logs -l app.kubernetes.io/name=kelvin-task --tail=30 --prefix"),
             command("logs checker --tail=40"),
             "kubectl --namespace %s get pod,event".formatted(Kubernetes.OPERATOR_NAMESPACE),
             "kubectl --namespace %s logs -l app.kubernetes.io/name=kelvin-operator --tail=200"

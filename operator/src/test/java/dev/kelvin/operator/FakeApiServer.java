@@ -95,7 +95,9 @@ public final class FakeApiServer implements AutoCloseable {
     var refusal = refusals.get(method + " " + path);
     if (method.equals("GET") && refusal == null) {
       var found = objects.get(path);
-      if (found == null && path.matches(".*/(pods|persistentvolumeclaims|storageclasses|events)")) {
+      if (found == null
+          && path.matches(
+              ".*/(pods|persistentvolumeclaims|storageclasses|events|deployments|jobs)")) {
         found = "{\"items\":[]}";
       }
       reply(exchange, found == null ? 404 : 200, found == null ? status(404, "not found") : found);

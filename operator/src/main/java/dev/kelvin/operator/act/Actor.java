@@ -134,6 +134,10 @@ public final class Actor {
       case Step.GrowVolume(var claim, long bytes) -> objects.growClaim(names, claim, bytes);
       case Step.RenewStatefulSet _ -> objects.orphanStatefulSet(seen);
       case Step.LabelLeader(int ordinal) -> objects.labelLeader(seen, ordinal);
+      case Step.SwitchFormat(long id, int format) ->
+          admin.switchFormat(voter(seen, facts, id, 0), id, format);
+      case Step.StartTask(var task) -> objects.startTask(seen, task);
+      case Step.DeleteTask(var task) -> objects.deleteTask(seen, task);
     }
     return new Outcome(cluster, recorded);
   }

@@ -6,6 +6,7 @@ import dev.kelvin.operator.children.PeerToken;
 import dev.kelvin.operator.children.PodTls;
 import dev.kelvin.operator.children.Shape;
 import dev.kelvin.operator.decide.Step.ClaimId;
+import dev.kelvin.operator.facts.Task;
 import dev.kelvin.operator.facts.Tls.Mode;
 import dev.kelvin.operator.observe.Observation;
 import dev.kelvin.operator.report.Words;
@@ -17,6 +18,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -309,6 +311,36 @@ public final class Objects {
         new DeleteOptionsBuilder(only(meta.getUid(), null))
             .withPropagationPolicy("Orphan")
             .build());
+  }
+
+  /** Applies a Deployment. A Job is replaced, because its template cannot be changed. */
+  void startTask(Observation seen, Task task) {
+    var object = seen.tasks().built().get(task).object();
+    var resource = client.resource(object);
+    var there = resource.get();
+    if (there != null && !Children.isOf(seen.cluster(), there)) {
+      throw new IllegalStateException(Upkeep.taken(Upkeep.name(there), there));
+    }
+    if (object instanceof Job) {
+      deleteTask(seen, task);
+      resource.create();
+    } else {
+      resource.fieldManager(BUILDER).forceConflicts().serverSideApply();
+    }
+  }
+
+  void deleteTask(Observation seen, Task task) {
+    var object = seen.tasks().present().get(task);
+    if (object != null) {
+      var meta = object.getMetadata();
+      delete(
+          "/apis/%s/namespaces/%s/%s/%s"
+              .formatted(
+                  object.getApiVersion(), meta.getNamespace(), object.getPlural(), meta.getName()),
+          new DeleteOptionsBuilder(only(meta.getUid(), meta.getResourceVersion()))
+              .withPropagationPolicy("Background")
+              .build());
+    }
   }
 
   static DeleteOptions only(String uid, String version) {

@@ -303,7 +303,7 @@ public final class Upkeep {
     return pods ? Refusal.Reason.PODS_NAME_TAKEN : Refusal.Reason.NAME_TAKEN;
   }
 
-  private static String taken(String name, HasMetadata there) {
+  static String taken(String name, HasMetadata there) {
     var owner =
         there.getMetadata().getOwnerReferences().stream()
             .findFirst()
@@ -402,7 +402,7 @@ public final class Upkeep {
     }
   }
 
-  private static String name(HasMetadata child) {
+  static String name(HasMetadata child) {
     return child.getKind() + " " + child.getMetadata().getName();
   }
 

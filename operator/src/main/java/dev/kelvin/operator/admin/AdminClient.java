@@ -13,6 +13,7 @@ import dev.kelvin.proto.care.SetAsideRequest;
 import dev.kelvin.proto.care.Snapshot;
 import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.care.StatusResponse;
+import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.proto.care.TransferRequest;
 import dev.kelvin.tls.ChannelSecurity;
 import io.grpc.ManagedChannel;
@@ -185,6 +186,22 @@ public final class AdminClient implements AutoCloseable {
         stub ->
             stub.transfer(
                 TransferRequest.newBuilder().setTo(to).setRouting(routing(cluster)).build()));
+  }
+
+  /** Switches the cluster to a later format. Any member can be called. */
+  public void switchFormat(AdminAddress node, long cluster, int clusterFormat)
+      throws AdminException {
+    call(
+        node,
+        stub -> {
+          if (stub.status(StatusRequest.getDefaultInstance()).getClusterId() != cluster) {
+            throw Status.FAILED_PRECONDITION
+                .withDescription("the address belongs to another cluster by now")
+                .asRuntimeException();
+          }
+          return stub.switchFormat(
+              SwitchFormatRequest.newBuilder().setClusterFormat(clusterFormat).build());
+        });
   }
 
   /** Makes a node rename the data of its removed member, so that it can join as a new member. */

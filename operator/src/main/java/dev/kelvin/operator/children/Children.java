@@ -46,6 +46,15 @@ public record Children(String repository, String version, String namespace) {
     return Effective.of(cluster).image(repository, version);
   }
 
+  /**
+   * The image of tasks. It ignores {@code spec.version}, because an earlier version can lack their
+   * commands.
+   */
+  public String taskImage(KvCluster cluster) {
+    return Objects.requireNonNullElse(
+        Effective.of(cluster).spec().image(), repository + ":" + version);
+  }
+
   public StatefulSet statefulSet(KvCluster cluster, String image, Shape shape) {
     var names = names(cluster);
     var meta = meta(cluster, names.statefulSet());
@@ -266,7 +275,7 @@ public record Children(String repository, String version, String namespace) {
     return new Names(cluster.getMetadata().getName(), cluster.getMetadata().getNamespace());
   }
 
-  private static ObjectMeta meta(KvCluster cluster, String name) {
+  static ObjectMeta meta(KvCluster cluster, String name) {
     var inherited = Effective.of(cluster).inheritedMetadata();
     return new ObjectMetaBuilder()
         .withName(name)

@@ -2,6 +2,7 @@ package dev.kelvin.operator.children;
 
 import dev.kelvin.operator.crd.Auth;
 import dev.kelvin.operator.crd.Bootstrap;
+import dev.kelvin.operator.crd.FromEtcd;
 import dev.kelvin.operator.crd.InheritedMetadata;
 import dev.kelvin.operator.crd.IssuerReference;
 import dev.kelvin.operator.crd.KvCluster;
@@ -25,7 +26,7 @@ public final class Effective {
   private static final KvClusterSpec EMPTY =
       new KvClusterSpec(
           null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-          null, null);
+          null, null, null, null);
   private static final Storage STORAGE =
       new Storage("10Gi", null, null, Storage.AfterUse.Retain, Storage.AfterUse.Retain);
   private static final PodExtras POD =
@@ -173,6 +174,15 @@ public final class Effective {
   /** The snapshot to found the cluster from; empty if the cluster begins without data. */
   public Optional<Bootstrap.FromSnapshot> fromSnapshot() {
     return Optional.ofNullable(spec.bootstrap()).map(Bootstrap::fromSnapshot);
+  }
+
+  public Optional<FromEtcd> fromEtcd() {
+    return Optional.ofNullable(spec.bootstrap()).map(Bootstrap::fromEtcd);
+  }
+
+  /** 0 if the spec names none. */
+  public int clusterFormat() {
+    return Objects.requireNonNullElse(spec.clusterFormat(), 0);
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.kelvin.operator.children;
 
+import dev.kelvin.operator.facts.Task;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +51,9 @@ public record Names(String cluster, String namespace) {
   /** Annotation of a pod: when a Secret that it mounts was last changed. */
   public static final String CERTIFIED = "kelvin.dev/certified";
 
+  /** Annotation of the Job of a cutover: its number in the spec. */
+  public static final String CUTOVER = "kelvin.dev/cutover";
+
   /** Label of the leader's pod. Its value is {@link #LEADER}. */
   public static final String ROLE = "kelvin.dev/role";
 
@@ -85,6 +89,16 @@ public record Names(String cluster, String namespace) {
   /** Labels that select this cluster's pods. */
   public Map<String, String> selector() {
     return Map.of("app.kubernetes.io/name", "kelvin", "app.kubernetes.io/instance", cluster);
+  }
+
+  /** Labels that select the pods of this cluster's tasks, and no node. */
+  public Map<String, String> taskSelector() {
+    return Map.of("app.kubernetes.io/name", "kelvin-task", "app.kubernetes.io/instance", cluster);
+  }
+
+  /** The Deployment or Job of a task. */
+  public String task(Task task) {
+    return cluster + "-" + task.word();
   }
 
   /** Labels of every child object. */

@@ -74,6 +74,7 @@ public final class Policy {
                         new NetworkPolicyIngressRule(
                             from, List.of(port(OptionalPort.METRICS.portName))))
                 .toList())
+        .addAllToIngress(tasks(names, effective))
         .endSpec()
         .build();
   }
@@ -108,6 +109,14 @@ public final class Policy {
         : policy.getSpec().getIngress().stream()
             .flatMap(r -> r.getFrom().stream())
             .anyMatch(Policy::isOperatorAnywhere);
+  }
+
+  private static List<NetworkPolicyIngressRule> tasks(Names names, Effective effective) {
+    var pods =
+        new NetworkPolicyPeerBuilder().withPodSelector(selector(names.taskSelector())).build();
+    return effective.fromEtcd().isPresent()
+        ? List.of(new NetworkPolicyIngressRule(List.of(pods), List.of(port("client"))))
+        : List.of();
   }
 
   private static boolean isOperatorAnywhere(NetworkPolicyPeer peer) {

@@ -19,6 +19,7 @@ import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
 import io.fabric8.kubernetes.api.model.Lifecycle;
 import io.fabric8.kubernetes.api.model.LifecycleBuilder;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
@@ -40,7 +41,6 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -72,13 +72,6 @@ final class Workload {
    */
   static StatefulSet statefulSet(
       Names names, Effective effective, Shape shape, String image, ObjectMeta meta) {
-    var inherited = effective.inheritedMetadata();
-    Map<String, String> labels = new HashMap<>(inherited.labels());
-    labels.putAll(Objects.requireNonNullElse(effective.pod().labels(), Map.of()));
-    labels.putAll(names.labels());
-    Map<String, String> annotations = new HashMap<>(inherited.annotations());
-    annotations.putAll(Objects.requireNonNullElse(effective.pod().annotations(), Map.of()));
-    annotations.putAll(PodTls.annotations(shape.tls()));
     var set =
         new StatefulSetBuilder()
             .withMetadata(meta)
@@ -95,10 +88,11 @@ final class Workload {
             .endPersistentVolumeClaimRetentionPolicy()
             .withSelector(new LabelSelectorBuilder().withMatchLabels(names.selector()).build())
             .withNewTemplate()
-            .withNewMetadata()
-            .withLabels(labels)
-            .withAnnotations(annotations)
-            .endMetadata()
+            .withMetadata(
+                podMeta(effective)
+                    .addToLabels(names.labels())
+                    .addToAnnotations(PodTls.annotations(shape.tls()))
+                    .build())
             .withSpec(pod(names, effective, shape, image))
             .endTemplate();
     if (!effective.ephemeral()) {
@@ -142,6 +136,21 @@ final class Workload {
       effective.fromSnapshot().map(Workload::snapshot).ifPresent(volumes::add);
     }
     volumes.addAll(Objects.requireNonNullElse(extras.volumes(), List.of()));
+    return anyPod(names, effective)
+        .withAffinity(affinity(names, extras.affinity()))
+        .withTopologySpreadConstraints(
+            Objects.requireNonNullElseGet(
+                extras.topologySpreadConstraints(), () -> List.of(overZones(names))))
+        .withInitContainers(extras.initContainers())
+        .withContainers(container(names, effective, shape, image))
+        .addAllToContainers(Objects.requireNonNullElse(extras.containers(), List.of()))
+        .withVolumes(volumes)
+        .build();
+  }
+
+  /** The settings that the pods of nodes and of tasks share. */
+  static PodSpecBuilder anyPod(Names names, Effective effective) {
+    var extras = effective.pod();
     return new PodSpecBuilder()
         .withServiceAccountName(
             Objects.requireNonNullElse(extras.serviceAccountName(), names.serviceAccount()))
@@ -151,18 +160,19 @@ final class Workload {
         .withPriorityClassName(extras.priorityClassName())
         .withImagePullSecrets(extras.imagePullSecrets())
         .withNodeSelector(extras.nodeSelector())
-        .withAffinity(affinity(names, extras.affinity()))
         .withTolerations(extras.tolerations())
-        .withTopologySpreadConstraints(
-            Objects.requireNonNullElseGet(
-                extras.topologySpreadConstraints(), () -> List.of(overZones(names))))
         .withSecurityContext(
-            Objects.requireNonNullElseGet(extras.securityContext(), Workload::unprivileged))
-        .withInitContainers(extras.initContainers())
-        .withContainers(container(names, effective, shape, image))
-        .addAllToContainers(Objects.requireNonNullElse(extras.containers(), List.of()))
-        .withVolumes(volumes)
-        .build();
+            Objects.requireNonNullElseGet(extras.securityContext(), Workload::unprivileged));
+  }
+
+  /** The labels and annotations that the spec has for pods. */
+  static ObjectMetaBuilder podMeta(Effective effective) {
+    var inherited = effective.inheritedMetadata();
+    return new ObjectMetaBuilder()
+        .withLabels(inherited.labels())
+        .addToLabels(effective.pod().labels())
+        .withAnnotations(inherited.annotations())
+        .addToAnnotations(effective.pod().annotations());
   }
 
   private static int grace(Effective effective) {
@@ -257,9 +267,7 @@ final class Workload {
         .withReadinessProbe(probe("/readyz", 2, 2))
         .withLifecycle(farewell(grace(effective)))
         .withTerminationMessagePolicy("FallbackToLogsOnError")
-        .withSecurityContext(
-            Objects.requireNonNullElseGet(
-                effective.pod().containerSecurityContext(), Workload::confined))
+        .withSecurityContext(containerSecurity(effective))
         .withVolumeMounts(mounts(shape, effective))
         .addAllToVolumeMounts(Objects.requireNonNullElse(effective.pod().volumeMounts(), List.of()))
         .build();
@@ -278,6 +286,11 @@ final class Workload {
         .endExec()
         .endPreStop()
         .build();
+  }
+
+  static SecurityContext containerSecurity(Effective effective) {
+    return Objects.requireNonNullElseGet(
+        effective.pod().containerSecurityContext(), Workload::confined);
   }
 
   private static SecurityContext confined() {
@@ -357,6 +370,10 @@ final class Workload {
       settings.putAll(PeerToken.VARIABLES);
     }
     settings.put("OPTIONAL_KELVIN_WAIT_WHEN_DAMAGED", "true");
+    if (effective.clusterFormat() == 1) {
+      // Only the founding reads it, so it is not part of the digest, and replaces no pod.
+      settings.put("OPTIONAL_KELVIN_CLUSTER_FORMAT", "1");
+    }
     OptionalPort.open(effective).forEach(d -> settings.put(d.variable, "0.0.0.0:" + d.port));
     var own = Objects.requireNonNullElse(effective.pod().env(), List.<EnvVar>of());
     var budget = MemoryBudget.of(effective);

@@ -31,7 +31,7 @@ public record Auth(
             value = "self.all(u, !(u.name in ['root', 'kelvin-operator']))",
             message = "the users root and kelvin-operator are there already: choose another name")
         List<User> users) {
-  private static final String SECRET = "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$";
+  static final String SECRET = "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$";
 
   /** The names are those in the spec. */
   public enum Access {

@@ -11,10 +11,16 @@ import io.fabric8.generator.annotation.ValidationRule;
 
 /** The field {@code spec.bootstrap}: how the cluster begins. */
 @JsonInclude(JsonInclude.Include.NON_NULL)
+@ValidationRule(
+    value = "[has(self.fromSnapshot), has(self.fromEtcd)].filter(given, given).size() <= 1",
+    message = "a cluster has one origin: set only one field of bootstrap")
 public record Bootstrap(
     @JsonPropertyDescription(
-            "A snapshot of another Kelvin cluster, saved with etcdctl snapshot save. The new cluster starts with its data. Without this field, the cluster starts empty.")
-        FromSnapshot fromSnapshot) {
+            "A snapshot of Kelvin or etcd, saved with etcdctl snapshot save. The new cluster starts with its data.")
+        FromSnapshot fromSnapshot,
+    @JsonPropertyDescription(
+            "A running etcd. The new cluster copies it, follows it with the same revisions, and takes no writes before the cutover.")
+        FromEtcd fromEtcd) {
 
   /** A snapshot file in a volume. */
   @JsonInclude(JsonInclude.Include.NON_NULL)

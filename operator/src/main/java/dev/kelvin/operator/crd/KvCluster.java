@@ -51,6 +51,11 @@ import java.util.stream.Collectors;
     name = "Age",
     jsonPath = ".metadata.creationTimestamp",
     type = AdditionalPrinterColumn.Type.DATE)
+@AdditionalPrinterColumn(
+    name = "Format",
+    jsonPath = ".status.clusterFormat",
+    type = AdditionalPrinterColumn.Type.INTEGER,
+    priority = 1)
 @AdditionalPrinterColumn(name = "Cluster-ID", jsonPath = ".status.clusterId", priority = 1)
 @AdditionalPrinterColumn(
     name = "Certificates-Expire",
@@ -77,6 +82,24 @@ import java.util.stream.Collectors;
     messageExpression =
         "'storage.size can grow, not shrink: a volume cannot be made smaller' + (has(self.status) && has(self.status.storageCapacity) ? ' than the ' + self.status.storageCapacity + ' it has' : '')",
     fieldPath = ".spec.storage.size")
+@ValidationRule(
+    value =
+        "self.spec.?clusterFormat.orValue(0) != 1 || oldSelf.spec.?clusterFormat.orValue(0) == 1 || self.?status.clusterFormat.orValue(0) == 1",
+    message =
+        "clusterFormat 1 is for a new KvCluster, or for one whose status shows it: there is no way back from 2",
+    fieldPath = ".spec.clusterFormat")
+@ValidationRule(
+    value =
+        "self.?status.observedGeneration.orValue(-1) >= 0 || !self.spec.?bootstrap.fromEtcd.cutover.hasValue()",
+    message =
+        "the cutover stops all writes in etcd: create the KvCluster without it, and set it when the cluster follows",
+    fieldPath = ".spec.bootstrap.fromEtcd.cutover")
+@ValidationRule(
+    value =
+        "!self.spec.?bootstrap.fromEtcd.abandon.orValue(false) || oldSelf.spec.?bootstrap.fromEtcd.abandon.orValue(false) || self.?status.migration.phase.orValue('') != 'Done'",
+    message =
+        "the cutover is done, so the migration cannot be abandoned: a snapshot is the way back to etcd",
+    fieldPath = ".spec.bootstrap.fromEtcd.abandon")
 public class KvCluster extends CustomResource<KvClusterSpec, KvClusterStatus>
     implements Namespaced {
   private static final long serialVersionUID = 1;

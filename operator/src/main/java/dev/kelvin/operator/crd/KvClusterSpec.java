@@ -5,6 +5,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import dev.kelvin.operator.facts.Wanted;
 import io.fabric8.generator.annotation.Default;
+import io.fabric8.generator.annotation.Max;
+import io.fabric8.generator.annotation.Min;
 import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
@@ -30,6 +32,13 @@ import io.fabric8.kubernetes.model.annotation.SpecReplicas;
     value =
         "has(self.auth) || !has(self.tls) || !has(self.tls.clientCertificates) || self.tls.clientCertificates != 'None'",
     message = "tls.clientCertificates: None needs auth, or everybody could read and write")
+@ValidationRule(
+    value = "has(self.auth) || !self.?bootstrap.fromEtcd.userSecretName.hasValue()",
+    message =
+        "an etcd with users needs auth: {} in this spec, or everybody could read its keys here")
+@ValidationRule(
+    value = "self.?clusterFormat.orValue(2) == 2 || !self.?bootstrap.fromEtcd.hasValue()",
+    message = "bootstrap.fromEtcd needs clusterFormat 2")
 public record KvClusterSpec(
     @JsonPropertyDescription(
             "Number of members: 1, 3, 5 or 7. A cluster of 3 tolerates the loss of one member, a cluster of 5 of two, and a cluster of 7 of three. You can change the number at any time, also with kubectl scale.")
@@ -76,8 +85,17 @@ public record KvClusterSpec(
             "If true, the operator changes nothing and only updates the status. The cluster continues to serve.")
         @Default("false")
         Boolean paused,
-    @JsonPropertyDescription("How the cluster is created. After that, this field has no effect.")
+    @JsonPropertyDescription(
+            "Where the first data of the cluster comes from. Without this field, it starts empty. Once it has the data, this field has no effect.")
         Bootstrap bootstrap,
     @JsonPropertyDescription(
             "Continues the cluster with one surviving member after most members were lost for good. The status says when this is necessary, and which member has the most data. Data that only the lost members had is lost.")
-        Recovery recovery) {}
+        Recovery recovery,
+    @JsonPropertyDescription(
+            "Format of the cluster's data: 1 or 2. Without this field, a new cluster gets 2, and an existing one keeps its format. With 2, the operator switches as soon as all members can follow. There is no way back, neither to format 1 nor to a version that knows only that.")
+        @Min(1)
+        @Max(2)
+        Integer clusterFormat,
+    @JsonPropertyDescription(
+            "CPU and memory of each container that migrates, backs up or restores the cluster. Default: requests of 50m and 192Mi, and a limit of 768Mi.")
+        ResourceRequirements taskResources) {}

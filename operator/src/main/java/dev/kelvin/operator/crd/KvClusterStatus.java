@@ -45,7 +45,10 @@ public record KvClusterStatus(
         String storageCapacity,
     @JsonPropertyDescription(
             "Time at which the certificates expire. The operator renews its own long before.")
-        String certificatesExpireAt) {
+        String certificatesExpireAt,
+    @JsonPropertyDescription("Format of the cluster's data.") Integer clusterFormat,
+    @JsonPropertyDescription("The migration that spec.bootstrap.fromEtcd asks for.")
+        MigrationStatus migration) {
 
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record MemberStatus(

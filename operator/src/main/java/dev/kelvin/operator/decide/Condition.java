@@ -24,6 +24,8 @@ public record Condition(Type type, boolean holds, String reason, String message)
           Refusal.Reason.REFUSED.word(),
           PODS_NOT_CREATED,
           PODS_NOT_RUNNING,
+          Migrating.FAILS,
+          Migrating.CUTOVER_FAILED,
           Authentication.PASSWORD_MISSING,
           Authentication.LOGIN_REFUSED);
 

@@ -31,6 +31,8 @@ final class Conditions {
           Volumes.CANNOT_GROW,
           Repair.DAMAGED,
           UnusedSnapshot.REASON,
+          Migrating.CUTOVER_FAILED,
+          Migrating.STOPPED,
           Certification.UNUSABLE,
           Authentication.PASSWORD_MISSING,
           Authentication.LOGIN_REFUSED);
@@ -228,6 +230,7 @@ final class Conditions {
     if (overdue(view)) {
       troubles.add(stuck(view, step));
     }
+    Migrating.trouble(view).ifPresent(troubles::add);
     unwell(view).ifPresent(troubles::add);
     troubles.addAll(refused(view, _ -> true));
     var stopped = view.facts().pods().stream().filter(p -> !p.trouble().isEmpty()).toList();

@@ -23,6 +23,7 @@ import java.util.Optional;
  *   <li>{@link FoundingOnce}: records the founding, marks it and carries it out.
  *   <li>{@link Leadership}: waits while there is no leader.
  *   <li>{@link Authentication}: makes users as the spec declares them, and has clients log in.
+ *   <li>{@link Migrating}: starts and deletes the tasks of a migration from etcd.
  *   <li>{@link Repair}: removes a damaged member, and has its data set aside.
  *   <li>{@link Membership}: makes every pod below the goal a voter.
  *   <li>{@link Shrinking}: removes the members above the goal.
@@ -34,6 +35,8 @@ import java.util.Optional;
  *   <li>{@link Certification#MISSING}: waits for the certificates if there are none.
  *   <li>{@link Authentication#MISSING}: waits for passwords, and for nodes that know users.
  *   <li>{@link Children#OTHERS}: waits until all other child objects are written.
+ *   <li>{@link FormatSwitch}: switches to the cluster format in the spec.
+ *   <li>{@link Migrating#UNFINISHED}: waits for the cutover.
  *   <li>{@link Volumes#SMALL}: reports volumes that are too small.
  * </ol>
  *
@@ -53,6 +56,7 @@ public final class Decide {
           new FoundingOnce(),
           new Leadership(),
           new Authentication(),
+          new Migrating(),
           new Repair(),
           new Membership(),
           new Shrinking(),
@@ -64,6 +68,8 @@ public final class Decide {
           Certification.MISSING,
           Authentication.MISSING,
           Children.OTHERS,
+          new FormatSwitch(),
+          Migrating.UNFINISHED,
           Volumes.SMALL);
 
   /**

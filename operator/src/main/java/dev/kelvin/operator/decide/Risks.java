@@ -31,6 +31,7 @@ final class Risks {
               "the store of %s cannot grow by half before writes are refused: set node.autoCompactionRetention, because all old values stay without compaction, or raise storage.size"
                   .formatted(String.join(", ", filling))));
     }
+    FormatSwitch.risk(view).ifPresent(risks::add);
     UnusedSnapshot.trouble(view).ifPresent(risks::add);
     return risks.isEmpty()
         ? new Condition(Condition.Type.AT_RISK, false, "NoRisk", "no risk is known")

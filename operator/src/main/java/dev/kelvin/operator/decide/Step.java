@@ -3,6 +3,7 @@ package dev.kelvin.operator.decide;
 import dev.kelvin.operator.facts.Auth;
 import dev.kelvin.operator.facts.Founding;
 import dev.kelvin.operator.facts.Recovery;
+import dev.kelvin.operator.facts.Task;
 import dev.kelvin.operator.facts.Tls;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +27,9 @@ public sealed interface Step {
           CreateAuthority _,
           ApplyCertificates _,
           CreatePassword _,
+          SwitchFormat _,
+          StartTask _,
+          DeleteTask _,
           AuthChange _ ->
           true;
       default -> false;
@@ -186,6 +190,15 @@ public sealed interface Step {
 
   /** Labels this pod as the leader's, and removes the label from all others. */
   record LabelLeader(int ordinal) implements Step {}
+
+  /** Switches the cluster to a later format, for good. */
+  record SwitchFormat(long cluster, int clusterFormat) implements Step {}
+
+  /** Creates the Deployment or Job of a task, in the place of the one that was observed. */
+  record StartTask(Task task) implements Step {}
+
+  /** Deletes the Deployment or Job of a task that was observed. */
+  record DeleteTask(Task task) implements Step {}
 
   /**
    * Identifies a volume claim.

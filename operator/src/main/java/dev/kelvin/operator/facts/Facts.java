@@ -38,7 +38,8 @@ public record Facts(
     Instant created,
     Tls tls,
     Auth auth,
-    long freshId) {
+    long freshId,
+    Tasks tasks) {
   public Facts {
     pods = List.copyOf(pods);
     claims = List.copyOf(claims);

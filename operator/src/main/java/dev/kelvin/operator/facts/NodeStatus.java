@@ -47,7 +47,9 @@ public record NodeStatus(
     int format,
     String certificates,
     List<Member> members,
-    boolean fillsUp)
+    boolean fillsUp,
+    int clusterFormat,
+    Migration.Progress migration)
     implements Answer {
   /**
    * An alarm. It is active until somebody disarms it.

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param leaderService whether there is a service that leads to the leader
  * @param founding the snapshot to found the cluster from; empty if the cluster begins without data
  * @param recovery the recovery from a lost quorum that the spec asks for
+ * @param clusterFormat 0 if the spec names none
  */
 public record Wanted(
     String name,
@@ -29,7 +30,8 @@ public record Wanted(
     boolean deleteClaims,
     boolean leaderService,
     Optional<FromSnapshot> founding,
-    Optional<RecoveryWish> recovery) {
+    Optional<RecoveryWish> recovery,
+    int clusterFormat) {
   /** The largest {@code spec.replicas}. The schema refuses more. */
   public static final int MAX_REPLICAS = 7;
 

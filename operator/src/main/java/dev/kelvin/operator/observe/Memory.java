@@ -46,6 +46,7 @@ public final class Memory {
   private AuthReading auth = AuthReading.NONE;
   private Instant authExpiry = Instant.MAX;
   private boolean rootLocked;
+  private boolean mayHaveTasks = true;
   private AdminAddress mute;
   private Instant rested = Instant.MIN;
 
@@ -225,6 +226,14 @@ public final class Memory {
    */
   Instant silent(String uid, Instant now) {
     return silent.computeIfAbsent(uid, u -> now);
+  }
+
+  boolean mayHaveTasks() {
+    return mayHaveTasks;
+  }
+
+  void mayHaveTasks(boolean may) {
+    mayHaveTasks = may;
   }
 
   void answered(String uid) {

@@ -3,6 +3,7 @@ package dev.kelvin.operator.observe;
 import dev.kelvin.operator.children.Names;
 import dev.kelvin.operator.facts.Answer;
 import dev.kelvin.operator.facts.Member;
+import dev.kelvin.operator.facts.Migration;
 import dev.kelvin.operator.facts.NodeStatus;
 import dev.kelvin.proto.care.State;
 import dev.kelvin.proto.care.StatusResponse;
@@ -55,7 +56,21 @@ public final class Nodes {
         status.getCertificates(),
         status.getMembersList().stream().map(m -> member(names, m)).toList(),
         status.getDiskSize() > 0
-            && status.getDiskFree() - status.getDiskReserveBytes() < status.getStoreSize() / 2);
+            && status.getDiskFree() - status.getDiskReserveBytes() < status.getStoreSize() / 2,
+        Math.max(1, status.getClusterFormat()),
+        migration(status));
+  }
+
+  private static Migration.Progress migration(StatusResponse status) {
+    var migration = status.getMigration();
+    return new Migration.Progress(
+        switch (migration.getPhase()) {
+          case NONE, UNRECOGNIZED -> Migration.Phase.NONE;
+          case FOLLOWING -> Migration.Phase.FOLLOWING;
+          case DONE -> Migration.Phase.DONE;
+          case ABANDONED -> Migration.Phase.ABANDONED;
+        },
+        Math.max(0, migration.getSourceRevision() - status.getRevision()));
   }
 
   private static Optional<NodeStatus.State> state(State state) {

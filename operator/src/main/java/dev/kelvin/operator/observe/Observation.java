@@ -59,7 +59,8 @@ public record Observation(
     Set<String> expandable,
     Map<String, Answer> answers,
     Secrets secrets,
-    AuthReading auth) {
+    AuthReading auth,
+    TaskReading tasks) {
 
   /** The image that the last StatefulSet was built for; empty if none was ever seen. */
   public Optional<String> presentImage() {
@@ -91,7 +92,8 @@ public record Observation(
         expandable,
         answers,
         secrets,
-        auth);
+        auth,
+        tasks);
   }
 
   /**
@@ -165,7 +167,8 @@ public record Observation(
         created(cluster),
         TlsFacts.of(this),
         AuthFacts.of(this),
-        freshId);
+        freshId,
+        tasks.facts());
   }
 
   public Optional<io.fabric8.kubernetes.api.model.Pod> podAt(int ordinal) {
@@ -198,7 +201,8 @@ public record Observation(
                         children.digest(cluster, image, true),
                         Boolean.TRUE.equals(from.markCompacted()))),
         Optional.ofNullable(effective.spec().recovery())
-            .map(r -> new RecoveryWish(r.name(), r.survivor())));
+            .map(r -> new RecoveryWish(r.name(), r.survivor())),
+        effective.clusterFormat());
   }
 
   private StatefulSet set(io.fabric8.kubernetes.api.model.apps.StatefulSet set, Instant since) {
@@ -345,7 +349,7 @@ public record Observation(
         .orElse(0L);
   }
 
-  private static Optional<String> annotation(HasMetadata object, String name) {
+  static Optional<String> annotation(HasMetadata object, String name) {
     return Optional.ofNullable(object.getMetadata().getAnnotations()).map(a -> a.get(name));
   }
 }

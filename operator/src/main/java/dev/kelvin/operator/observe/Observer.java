@@ -58,6 +58,7 @@ public final class Observer {
   private final KubernetesClient client;
   private final AdminClient admin;
   private final AuthObserver users;
+  private final TaskObserver tasks;
   private final Clock clock;
   private volatile Surroundings surroundings = new Surroundings(Instant.MIN, Set.of(), Set.of());
 
@@ -67,6 +68,7 @@ public final class Observer {
     this.client = client;
     this.admin = admin;
     this.users = new AuthObserver(client, admin);
+    this.tasks = new TaskObserver(client);
     this.clock = clock;
   }
 
@@ -107,6 +109,9 @@ public final class Observer {
     var claims = claims(names, pods);
     var uncreated = uncreated(set, pods, memory);
     var secrets = secrets(cluster, set, pods, memory);
+    // Before the nodes are asked, whose answers have to be fresh.
+    var taskReading =
+        tasks.look(cluster, children.taskImage(cluster), pods, memory, clock.instant());
     var answers =
         ask(
             names,
@@ -126,7 +131,8 @@ public final class Observer {
         around.expandable,
         answers,
         secrets,
-        users.look(cluster, leader(cluster, pods, answers, secrets), memory, clock.instant()));
+        users.look(cluster, leader(cluster, pods, answers, secrets), memory, clock.instant()),
+        taskReading);
   }
 
   /**

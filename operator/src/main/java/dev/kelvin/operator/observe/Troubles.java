@@ -47,7 +47,7 @@ final class Troubles {
    * The reason, the exit code and the last message of a container that ended. If the container
    * wrote no message, the kubelet provides the end of its log.
    */
-  private static String lastWords(ContainerStateTerminated end) {
+  static String lastWords(ContainerStateTerminated end) {
     var said =
         Objects.requireNonNullElse(end.getMessage(), "")
             .lines()
@@ -56,6 +56,15 @@ final class Troubles {
             .orElse("");
     return "%s, exit code %d%s"
         .formatted(end.getReason(), end.getExitCode(), said.isEmpty() ? "" : ": " + said);
+  }
+
+  /** How a container has ended, now or before its last start. */
+  static Optional<ContainerStateTerminated> lastEnd(ContainerStatus container) {
+    return Stream.of(container.getState(), container.getLastState())
+        .filter(Objects::nonNull)
+        .map(ContainerState::getTerminated)
+        .filter(Objects::nonNull)
+        .findFirst();
   }
 
   private static Optional<String> unscheduled(PodStatus status) {

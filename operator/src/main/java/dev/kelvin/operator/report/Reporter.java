@@ -107,7 +107,9 @@ public final class Reporter {
         s.recovery(),
         s.auth(),
         s.storageCapacity(),
-        s.certificatesExpireAt());
+        s.certificatesExpireAt(),
+        s.clusterFormat(),
+        s.migration());
   }
 
   private static MemberStatus rounded(MemberStatus m) {

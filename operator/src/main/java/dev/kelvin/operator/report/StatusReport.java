@@ -9,6 +9,8 @@ import dev.kelvin.operator.decide.Summary;
 import dev.kelvin.operator.decide.Summary.OneMember;
 import dev.kelvin.operator.facts.Claim;
 import dev.kelvin.operator.facts.Facts;
+import dev.kelvin.operator.facts.NodeStatus;
+import dev.kelvin.operator.facts.Pod;
 import dev.kelvin.operator.facts.Recorded;
 import dev.kelvin.operator.facts.StatefulSet;
 import dev.kelvin.operator.facts.Tls.Mode;
@@ -27,7 +29,8 @@ public final class StatusReport {
   private static final long GIB = 1 << 30;
   private static final KvClusterStatus NOTHING =
       new KvClusterStatus(
-          null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+          null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
+          null, null);
 
   private StatusReport() {}
 
@@ -46,6 +49,8 @@ public final class StatusReport {
       Instant now) {
     var wanted = facts.wanted();
     var summary = decision.summary();
+    var last = before == null ? NOTHING : before;
+    var leader = summary.leader().flatMap(facts::pod).flatMap(Pod::node);
     return new KvClusterStatus(
         wanted.generation(),
         decision.conditions().stream()
@@ -77,7 +82,9 @@ public final class StatusReport {
         capacity(facts),
         facts.tls().wanted() == Mode.OFF
             ? null
-            : facts.tls().issued().map(c -> c.end().toString()).orElse(null));
+            : facts.tls().issued().map(c -> c.end().toString()).orElse(null),
+        leader.map(NodeStatus::clusterFormat).orElse(last.clusterFormat()),
+        MigrationReport.of(facts.tasks(), leader.map(NodeStatus::migration), last.migration()));
   }
 
   /**
@@ -120,7 +127,9 @@ public final class StatusReport {
         s.recovery(),
         s.auth(),
         s.storageCapacity(),
-        s.certificatesExpireAt());
+        s.certificatesExpireAt(),
+        s.clusterFormat(),
+        s.migration());
   }
 
   /** The capacity of the largest volume. The size in the spec cannot be reduced below it. */

@@ -93,6 +93,11 @@ public record Story(String reason, String message, boolean warning) {
                   bytes);
           case Step.RenewStatefulSet _ ->
               normal("StatefulSetRenewed", "renews the StatefulSet and leaves its pods");
+          case Step.SwitchFormat(_, int format) ->
+              normal("FormatSwitched", "switches to cluster format %d", format);
+          case Step.StartTask(var task) -> normal("TaskStarted", "starts the task %s", task.word());
+          case Step.DeleteTask(var task) ->
+              normal("TaskDeleted", "deletes the task %s", task.word());
           case Step.RecordRecovery(var recovery) -> recorded(wanted, recovery);
           case Step.Recover(var recovery) ->
               warning(

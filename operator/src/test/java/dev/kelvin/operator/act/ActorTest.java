@@ -15,11 +15,13 @@ import dev.kelvin.operator.facts.Founding;
 import dev.kelvin.operator.facts.Pod;
 import dev.kelvin.operator.facts.Recorded;
 import dev.kelvin.operator.facts.Recovery;
+import dev.kelvin.operator.facts.Tasks;
 import dev.kelvin.operator.facts.Tls;
 import dev.kelvin.operator.facts.Wanted;
 import dev.kelvin.operator.observe.AuthReading;
 import dev.kelvin.operator.observe.Observation;
 import dev.kelvin.operator.observe.Secrets;
+import dev.kelvin.operator.observe.TaskReading;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.time.Instant;
 import java.util.List;
@@ -91,7 +93,7 @@ class ActorTest {
     var pods = IntStream.range(0, ready.length).mapToObj(o -> pod(o, ready[o])).toList();
     var wanted =
         new Wanted(
-            "demo", 1, 3, "", false, false, 1, false, true, Optional.empty(), Optional.empty());
+            "demo", 1, 3, "", false, false, 1, false, true, Optional.empty(), Optional.empty(), 0);
     var facts =
         new Facts(
             wanted,
@@ -106,7 +108,8 @@ class ActorTest {
             NOON,
             Tls.NONE,
             Auth.NONE,
-            1);
+            1,
+            Tasks.NONE);
     var decision =
         new Decision(
             new Step.DeletePod(0, "p", "5", "its template has changed"),
@@ -129,7 +132,8 @@ class ActorTest {
             Set.of(),
             Map.of(),
             Secrets.NONE,
-            AuthReading.NONE);
+            AuthReading.NONE,
+            TaskReading.NONE);
     try (var api = new FakeApiServer()) {
       new Actor(new Objects(api.client(), null), null, null).act(seen, facts, decision, NOON);
       assertEquals(1, api.writes.size(), api.writes::toString);

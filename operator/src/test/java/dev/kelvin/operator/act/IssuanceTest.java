@@ -13,6 +13,7 @@ import dev.kelvin.operator.facts.Tls;
 import dev.kelvin.operator.observe.AuthReading;
 import dev.kelvin.operator.observe.Observation;
 import dev.kelvin.operator.observe.Secrets;
+import dev.kelvin.operator.observe.TaskReading;
 import dev.kelvin.tls.CertificateNames;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
@@ -63,7 +64,8 @@ class IssuanceTest {
         Set.of(),
         Map.of(),
         new Secrets(source, clientSource, nodes, clients, true, Optional.empty()),
-        AuthReading.NONE);
+        AuthReading.NONE,
+        TaskReading.NONE);
   }
 
   private void issue(boolean renewed) {

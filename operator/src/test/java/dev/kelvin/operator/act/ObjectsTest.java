@@ -15,6 +15,7 @@ import dev.kelvin.operator.decide.Step.ClaimId;
 import dev.kelvin.operator.observe.AuthReading;
 import dev.kelvin.operator.observe.Observation;
 import dev.kelvin.operator.observe.Secrets;
+import dev.kelvin.operator.observe.TaskReading;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
@@ -81,7 +82,8 @@ class ObjectsTest {
         Set.of(),
         Map.of(),
         secrets,
-        AuthReading.NONE);
+        AuthReading.NONE,
+        TaskReading.NONE);
   }
 
   private static Pod pod(int ordinal, String role) {

@@ -108,4 +108,18 @@ class PolicyTest {
         List.of("metrics"),
         rules.getLast().getPorts().stream().map(p -> p.getPort().getStrVal()).toList());
   }
+
+  @Test
+  void tasksReachTheClientPortWhoeverElseMay() {
+    var rule =
+        ingress(
+                "{bootstrap: {fromEtcd: {}}, network: {from: [{ipBlock: {cidr: 10.0.0.0/8}}]}}",
+                false)
+            .getLast();
+    assertEquals(
+        new Names("demo", "shop").taskSelector(),
+        rule.getFrom().getFirst().getPodSelector().getMatchLabels());
+    assertEquals(
+        List.of("client"), rule.getPorts().stream().map(p -> p.getPort().getStrVal()).toList());
+  }
 }

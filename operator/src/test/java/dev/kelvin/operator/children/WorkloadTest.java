@@ -289,4 +289,12 @@ class WorkloadTest {
         set(spec).getSpec().getTemplate().getSpec().getVolumes().stream()
             .noneMatch(v -> v.getName().equals("snapshot")));
   }
+
+  @Test
+  void theClusterFormatReachesTheFounderAndReplacesNoPod() {
+    var variable = new EnvVar("OPTIONAL_KELVIN_CLUSTER_FORMAT", "1", null);
+    assertTrue(pod("{clusterFormat: 1}").getContainers().getFirst().getEnv().contains(variable));
+    assertEquals(pod("{}"), pod("{clusterFormat: 2}"));
+    assertEquals(Built.digest("{}"), Built.digest("{clusterFormat: 1}"));
+  }
 }

@@ -35,6 +35,7 @@ class CrdTest {
   private static final List<String> FOREIGN =
       List.of(
           "spec.resources",
+          "spec.taskResources",
           "spec.pod.affinity",
           "spec.pod.tolerations",
           "spec.pod.topologySpreadConstraints",

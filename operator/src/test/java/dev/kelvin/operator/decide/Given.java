@@ -6,6 +6,7 @@ import dev.kelvin.operator.facts.Claim;
 import dev.kelvin.operator.facts.Facts;
 import dev.kelvin.operator.facts.Founding;
 import dev.kelvin.operator.facts.Member;
+import dev.kelvin.operator.facts.Migration;
 import dev.kelvin.operator.facts.NodeStatus;
 import dev.kelvin.operator.facts.NodeStatus.State;
 import dev.kelvin.operator.facts.Operation;
@@ -14,13 +15,18 @@ import dev.kelvin.operator.facts.Recorded;
 import dev.kelvin.operator.facts.Recovery;
 import dev.kelvin.operator.facts.Refusal;
 import dev.kelvin.operator.facts.StatefulSet;
+import dev.kelvin.operator.facts.Task;
+import dev.kelvin.operator.facts.TaskRun;
+import dev.kelvin.operator.facts.Tasks;
 import dev.kelvin.operator.facts.Tls;
 import dev.kelvin.operator.facts.Wanted;
 import dev.kelvin.operator.facts.Wanted.RecoveryWish;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -104,6 +110,12 @@ final class Given {
   Auth auth = Auth.NONE;
   Optional<Auth.Managed> managed = Optional.empty();
   int format = 2;
+  int clusterFormat = 1;
+  int wantedFormat;
+  Migration.Phase phase = Migration.Phase.NONE;
+  Optional<Migration> migration = Optional.empty();
+  final Map<Task, TaskRun> runs = new EnumMap<>(Task.class);
+  final Map<Task, String> missing = new EnumMap<>(Task.class);
   Optional<Founding> recorded = Optional.of(FOUNDING);
   Optional<Founding> marked = Optional.of(FOUNDING);
   Optional<Operation> operation = Optional.empty();
@@ -230,7 +242,8 @@ final class Given {
             deleteClaims,
             false,
             founding.map(children -> new Wanted.FromSnapshot(children, true)),
-            wish),
+            wish,
+            wantedFormat),
         new Recorded(recorded, recovery, operation, managed),
         set
             ? Optional.of(
@@ -256,7 +269,8 @@ final class Given {
         created,
         tls,
         auth,
-        FRESH);
+        FRESH,
+        new Tasks(runs, missing, migration));
   }
 
   private Pod pod(APod p) {
@@ -299,7 +313,9 @@ final class Given {
         format,
         "",
         blank || p.cluster != CLUSTER ? List.of() : members,
-        p.fillsUp);
+        p.fillsUp,
+        clusterFormat,
+        new Migration.Progress(phase, 0));
   }
 
   /** The step that creates or updates a StatefulSet without snapshot and TLS. */

@@ -13,9 +13,11 @@ import dev.kelvin.operator.facts.Claim;
 import dev.kelvin.operator.facts.Facts;
 import dev.kelvin.operator.facts.Founding;
 import dev.kelvin.operator.facts.Member;
+import dev.kelvin.operator.facts.Migration;
 import dev.kelvin.operator.facts.NodeStatus;
 import dev.kelvin.operator.facts.Pod;
 import dev.kelvin.operator.facts.StatefulSet;
+import dev.kelvin.operator.facts.Tasks;
 import dev.kelvin.operator.facts.Tls;
 import java.time.Instant;
 import java.util.List;
@@ -124,7 +126,8 @@ class BrokenDecisionsTest {
         facts.created(),
         facts.tls(),
         facts.auth(),
-        facts.freshId());
+        facts.freshId(),
+        Tasks.NONE);
   }
 
   @Test
@@ -221,7 +224,8 @@ class BrokenDecisionsTest {
                     facts.created(),
                     facts.tls(),
                     facts.auth(),
-                    facts.freshId()),
+                    facts.freshId(),
+                    Tasks.NONE),
                 now),
         // Takes an election at a bad moment: no early seed has it.
         1400,
@@ -252,7 +256,9 @@ class BrokenDecisionsTest {
                 n.format(),
                 n.certificates(),
                 n.members(),
-                false)
+                false,
+                1,
+                Migration.Progress.NONE)
             : p.answer();
     return new Pod(
         p.ordinal(),

@@ -9,6 +9,7 @@ import dev.kelvin.operator.facts.Claim;
 import dev.kelvin.operator.facts.Facts;
 import dev.kelvin.operator.facts.Founding;
 import dev.kelvin.operator.facts.Member;
+import dev.kelvin.operator.facts.Migration;
 import dev.kelvin.operator.facts.NodeStatus;
 import dev.kelvin.operator.facts.NodeStatus.State;
 import dev.kelvin.operator.facts.Operation;
@@ -16,6 +17,7 @@ import dev.kelvin.operator.facts.Pod;
 import dev.kelvin.operator.facts.Recorded;
 import dev.kelvin.operator.facts.Refusal;
 import dev.kelvin.operator.facts.StatefulSet;
+import dev.kelvin.operator.facts.Tasks;
 import dev.kelvin.operator.facts.Tls;
 import dev.kelvin.operator.facts.Wanted;
 import dev.kelvin.operator.model.Disk.Config;
@@ -270,7 +272,8 @@ final class ModelOperator {
         Instant.EPOCH,
         tls(seen, pods),
         kube.auth.facts(seen.status.auth(), led && !late),
-        kube.id());
+        kube.id(),
+        Tasks.NONE);
   }
 
   private List<Refusal> refusals(Wanted wanted) {
@@ -328,7 +331,9 @@ final class ModelOperator {
         2,
         version(pod.certificates),
         List.of(),
-        false);
+        false,
+        1,
+        Migration.Progress.NONE);
   }
 
   private NodeStatus status(ModelPod pod) {
@@ -363,7 +368,9 @@ final class ModelOperator {
         2,
         version(pod.certificates),
         config == null ? List.of() : members(pod, config),
-        false);
+        false,
+        1,
+        Migration.Progress.NONE);
   }
 
   private static List<Member> members(ModelPod pod, Config config) {
@@ -466,6 +473,8 @@ final class ModelOperator {
                 node(recovery.survivor()), recovery.member(), recovery.from(), recovery.to());
         case Step.LabelLeader(int ordinal) ->
             kube.pods.values().forEach(p -> p.leaderLabel = p.ordinal == ordinal);
+        case Step.SwitchFormat _, Step.StartTask _, Step.DeleteTask _ ->
+            throw new AssertionError("no spec of the model asks for " + step);
       }
     } catch (ModelRaft.Refused e) {
       return version;

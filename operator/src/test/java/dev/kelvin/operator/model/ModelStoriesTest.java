@@ -34,7 +34,8 @@ class ModelStoriesTest {
             false,
             true,
             w.founding(),
-            w.recovery());
+            w.recovery(),
+            0);
     scenario.peace(150);
     assertEquals(SIZE, scenario.raft.truth().voters().size(), scenario.story());
     return scenario;

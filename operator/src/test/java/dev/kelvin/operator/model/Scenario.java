@@ -74,7 +74,8 @@ final class Scenario {
         snapshot
             ? Optional.of(new Wanted.FromSnapshot(founding("template 0"), true))
             : Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        0);
   }
 
   /** Digest of the children that show a snapshot to their pods. */
@@ -95,7 +96,8 @@ final class Scenario {
         w.deleteClaims(),
         w.leaderService(),
         w.founding().map(_ -> new Wanted.FromSnapshot(founding(children), true)),
-        w.recovery());
+        w.recovery(),
+        0);
   }
 
   /**
@@ -307,7 +309,8 @@ final class Scenario {
             w.deleteClaims(),
             w.leaderService(),
             w.founding(),
-            Optional.of(new RecoveryWish(name, w.pod(survivor)))));
+            Optional.of(new RecoveryWish(name, w.pod(survivor))),
+            0));
   }
 
   /**

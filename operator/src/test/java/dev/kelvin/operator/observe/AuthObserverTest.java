@@ -128,7 +128,8 @@ class AuthObserverTest {
             Set.of(),
             Map.of(),
             Secrets.NONE,
-            look());
+            look(),
+            TaskReading.NONE);
     var facts = seen.facts(CHILDREN, List.of(), List.of(), "", NOON, 1);
     var nothing = new Summary(Optional.empty(), Optional.empty(), List.of(), 0, Optional.empty());
     new Actor(new Objects(api.client(), CHILDREN), admin, null)

@@ -80,7 +80,8 @@ class ObservationTest {
             Set.of("fast"),
             Map.of("p-1", SILENT, "p-2", SILENT),
             Secrets.NONE,
-            AuthReading.NONE)
+            AuthReading.NONE,
+            TaskReading.NONE)
         .facts(CHILDREN, List.of(), List.of(), "", Instant.EPOCH, 99);
   }
 
@@ -312,7 +313,8 @@ class ObservationTest {
         Set.of(),
         Map.of(),
         Secrets.NONE,
-        AuthReading.NONE);
+        AuthReading.NONE,
+        TaskReading.NONE);
   }
 
   /** Whether a StatefulSet keeps its pods' template when this operator applies it. */

@@ -20,6 +20,7 @@ import dev.kelvin.operator.facts.Operation.Kind;
 import dev.kelvin.operator.facts.Recorded;
 import dev.kelvin.operator.facts.Recovery;
 import dev.kelvin.operator.facts.StatefulSet;
+import dev.kelvin.operator.facts.Tasks;
 import dev.kelvin.operator.facts.Tls;
 import dev.kelvin.operator.facts.Wanted;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -58,7 +59,18 @@ class StatusReportTest {
     var facts =
         new Facts(
             new Wanted(
-                "demo", 4, 5, "", false, false, 1, false, true, Optional.empty(), Optional.empty()),
+                "demo",
+                4,
+                5,
+                "",
+                false,
+                false,
+                1,
+                false,
+                true,
+                Optional.empty(),
+                Optional.empty(),
+                0),
             RECORDED,
             Optional.of(
                 new StatefulSet(
@@ -82,7 +94,8 @@ class StatusReportTest {
             NOON,
             TLS,
             Auth.NONE,
-            1);
+            1,
+            Tasks.NONE);
     var decision =
         new Decision(
             new Step.Wait("x", "y"),

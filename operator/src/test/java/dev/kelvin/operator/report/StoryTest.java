@@ -22,7 +22,8 @@ class StoryTest {
   private static final Wanted WANTED = wanted(Optional.empty());
 
   private static Wanted wanted(Optional<Wanted.FromSnapshot> founding) {
-    return new Wanted("demo", 1, 3, "", false, false, 1, false, true, founding, Optional.empty());
+    return new Wanted(
+        "demo", 1, 3, "", false, false, 1, false, true, founding, Optional.empty(), 0);
   }
 
   private static String tell(Step step) {
@@ -113,7 +114,8 @@ class StoryTest {
     assertEquals(Optional.empty(), Story.of(status("AlarmNoSpace"), alarm));
     var unreported =
         new KvClusterStatus(
-            1L, null, 3, 3, "", null, null, null, null, null, null, null, null, null, null);
+            1L, null, 3, 3, "", null, null, null, null, null, null, null, null, null, null, null,
+            null);
     assertTrue(Story.of(unreported, alarm).isPresent());
     var ill = new Condition(Type.DEGRADED, true, "MembersUnhealthy", "not healthy: demo-0");
     assertEquals(Optional.empty(), Story.of(null, ill));
@@ -122,7 +124,7 @@ class StoryTest {
   private static KvClusterStatus status(String reason) {
     var all = List.of(new ConditionBuilder().withType("Degraded").withReason(reason).build());
     return new KvClusterStatus(
-        1L, all, 3, 3, "", null, null, null, null, null, null, null, null, null, null);
+        1L, all, 3, 3, "", null, null, null, null, null, null, null, null, null, null, null, null);
   }
 
   @Test

@@ -1,0 +1,19 @@
+package dev.kelvin.operator.crd;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The field {@code status.migration}. */
+@NullMarked
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record MigrationStatus(
+    @JsonPropertyDescription("Starting, Following, CuttingOver, Done or Abandoned.") String phase,
+    @JsonPropertyDescription(
+            "Number of revisions that the cluster is behind the last one that it has heard of from etcd.")
+        @Nullable Long lagRevisions,
+    @JsonPropertyDescription(
+            "Number of the last cutover that was begun. The operator begins only higher ones.")
+        @Nullable Integer cutover,
+    @JsonPropertyDescription("Why that cutover has failed.") @Nullable String cutoverFailure) {}

@@ -1,0 +1,128 @@
+package dev.kelvin.operator.observe;
+
+import static dev.kelvin.operator.observe.Observation.annotation;
+
+import dev.kelvin.operator.children.Names;
+import dev.kelvin.operator.facts.TaskRun.State;
+import io.fabric8.kubernetes.api.model.ContainerState;
+import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.DeploymentCondition;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Tells from a Deployment or Job and its pod how a task is doing.
+ *
+ * @param pod the newest one
+ */
+@NullMarked
+public record TaskPod(HasMetadata owner, Optional<Pod> pod) {
+  /**
+   * How long a pod may take to start, and how long a container has to run until its last failure is
+   * forgotten.
+   */
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  /** Finds the pod among those of all tasks of the cluster. */
+  public static TaskPod of(HasMetadata owner, List<Pod> pods) {
+    return new TaskPod(
+        owner,
+        pods.stream()
+            .filter(pod -> isOf(owner, pod))
+            .max(Comparator.comparing(pod -> pod.getMetadata().getCreationTimestamp())));
+  }
+
+  private static boolean isOf(HasMetadata owner, Pod pod) {
+    return owner instanceof Deployment
+        ? !pod.isMarkedForDeletion()
+            && annotation(pod, Names.CHILDREN).equals(annotation(owner, Names.CHILDREN))
+        : pod.hasOwnerReferenceFor(owner);
+  }
+
+  /** The container counts before its Job, which an injected sidecar can keep from ending. */
+  public State state() {
+    var state = container().map(ContainerStatus::getState);
+    if (state.map(ContainerState::getRunning).isPresent()) {
+      return State.RUNNING;
+    }
+    if (!(owner instanceof Job job)) {
+      return State.WAITING;
+    }
+    var exitCode =
+        state.map(ContainerState::getTerminated).map(ContainerStateTerminated::getExitCode);
+    if (exitCode.equals(Optional.of(0)) || holds(job, "Complete")) {
+      return State.SUCCEEDED;
+    }
+    return exitCode.isPresent() || holds(job, "Failed") ? State.FAILED : State.WAITING;
+  }
+
+  private static boolean holds(Job job, String condition) {
+    return job.getStatus() != null
+        && job.getStatus().getConditions().stream()
+            .anyMatch(c -> c.getType().equals(condition) && c.getStatus().equals("True"));
+  }
+
+  /** Why the task does not run, or has failed; empty if nothing is wrong. */
+  public String trouble(Instant now) {
+    var failure =
+        container()
+            .flatMap(Troubles::lastEnd)
+            .filter(end -> end.getExitCode() != 0)
+            .map(Troubles::lastWords);
+    return switch (state()) {
+      case SUCCEEDED -> "";
+      case FAILED -> failure.orElse("its pod is gone");
+      case RUNNING -> hasRunLong(now) ? "" : failure.orElse("");
+      case WAITING ->
+          failure
+              .or(() -> pod.map(Pod::getStatus).map(Troubles::of).filter(why -> !why.isEmpty()))
+              .orElseGet(() -> delay(now));
+    };
+  }
+
+  boolean hasRunLong(Instant now) {
+    return container()
+        .map(ContainerStatus::getState)
+        .map(ContainerState::getRunning)
+        .filter(running -> isLongAgo(running.getStartedAt(), now))
+        .isPresent();
+  }
+
+  private String delay(Instant now) {
+    if (pod.isEmpty() && owner instanceof Deployment deployment) {
+      return Stream.ofNullable(deployment.getStatus())
+          .flatMap(status -> status.getConditions().stream())
+          .filter(condition -> condition.getType().equals("ReplicaFailure"))
+          .map(DeploymentCondition::getMessage)
+          .findFirst()
+          .orElse("");
+    }
+    HasMetadata waiting = pod.isPresent() ? pod.get() : owner;
+    var meta = waiting.getMetadata();
+    return isLongAgo(meta.getCreationTimestamp(), now)
+        ? "it does not start: see kubectl describe %s %s"
+            .formatted(waiting.getSingular(), meta.getName())
+        : "";
+  }
+
+  private static boolean isLongAgo(String time, Instant now) {
+    return Instant.parse(time).plus(PATIENCE).isBefore(now);
+  }
+
+  private Optional<ContainerStatus> container() {
+    return pod.map(Pod::getStatus).stream()
+        .flatMap(status -> status.getContainerStatuses().stream())
+        .filter(container -> container.getName().equals(Names.CONTAINER))
+        .findFirst();
+  }
+}

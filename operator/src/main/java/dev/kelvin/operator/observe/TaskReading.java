@@ -1,0 +1,20 @@
+package dev.kelvin.operator.observe;
+
+import dev.kelvin.operator.children.TaskObject;
+import dev.kelvin.operator.facts.Task;
+import dev.kelvin.operator.facts.Tasks;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What was read of the tasks of a cluster.
+ *
+ * @param built the Deployments and Jobs that follow from the spec, whether it is their time or not
+ * @param present those that exist
+ */
+@NullMarked
+public record TaskReading(
+    Tasks facts, Map<Task, TaskObject> built, Map<Task, HasMetadata> present) {
+  public static final TaskReading NONE = new TaskReading(Tasks.NONE, Map.of(), Map.of());
+}
