@@ -51,6 +51,8 @@ storage:
 #   json: true
 # tls: {enabled: true}
 # auth: {enabled: true}
+# backup:
+#   target: {url: s3://backups/demo, region: eu-central-1, secretName: bucket}
 # To create the cluster from a snapshot in a volume, see docs/kubernetes.md:
 # bootstrap:
 #   fromSnapshot: {claimName: backups, path: monday.db}

@@ -188,6 +188,17 @@ groups:
       description: >-
         The conditions say what is wrong and what to do: "kubectl -n {{ $labels.namespace }} describe kv {{ $labels.name }}".
 
+  - alert: KelvinBackupFailing
+    expr: max by (namespace, name) (kelvin_cluster_backup_healthy) == 0
+    for: 10m
+    labels:
+      severity: critical
+    annotations:
+      summary: "The backup of KvCluster {{ $labels.namespace }}/{{ $labels.name }} fails"
+      description: >-
+        New writes do not reach the target, or the newest backup could not be restored in a test. The condition Degraded says why:
+        "kubectl -n {{ $labels.namespace }} describe kv {{ $labels.name }}".
+
   - alert: KelvinOperatorDown
     expr: absent(up{job="kelvin-operator-metrics",namespace="kelvin-system"} == 1)
     for: 10m

@@ -50,6 +50,10 @@ spec:
       name: Format
       priority: 1
       type: integer
+    - jsonPath: .status.backup.restorableTo.time
+      name: Backed-Up
+      priority: 1
+      type: string
     - jsonPath: .status.clusterId
       name: Cluster-ID
       priority: 1
@@ -202,11 +206,198 @@ spec:
                         choose another name'
                       rule: self.all(u, !(u.name in ['root', 'kelvin-operator']))
                 type: object
+              backup:
+                description: 'Backups: snapshots on a schedule, and every change between
+                  them. They stay when you remove this field or delete the cluster.'
+                properties:
+                  continuous:
+                    description: 'Whether to keep every change between the snapshots.
+                      Needs cluster format 2. Default: true.'
+                    type: boolean
+                  identitySecretName:
+                    description: Secret with a private key of age, under the key identity.
+                      Without it, the test of an encrypted backup checks only that
+                      it is complete and undamaged.
+                    maxLength: 253
+                    minLength: 1
+                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    type: string
+                  recipients:
+                    description: Public keys of age. The backups are encrypted so
+                      that each of their private keys opens them.
+                    items:
+                      pattern: ^age1[0-9a-z]+$
+                      type: string
+                    maxItems: 16
+                    minItems: 1
+                    type: array
+                  retention:
+                    description: How far back a restore can go, for example 36h or
+                      7d (the default).
+                    maxLength: 16
+                    pattern: ^([0-9]+d|([0-9]+[hms])+)$
+                    type: string
+                  schedule:
+                    description: 'When to take a snapshot: the five fields of cron,
+                      @hourly, @daily (the default), @weekly or @monthly.'
+                    maxLength: 128
+                    minLength: 1
+                    type: string
+                  target:
+                    description: Where the backups are kept.
+                    properties:
+                      caSecretName:
+                        description: Secret with the CA of the S3 server (ca.crt).
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                      claimName:
+                        description: PersistentVolumeClaim to use instead of a bucket.
+                          The backups are in its directory kelvin-backup.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                      endpoint:
+                        description: 'URL of the S3 server, for example https://s3.example.org.
+                          Default: that of AWS.'
+                        maxLength: 1024
+                        pattern: ^https?://.+$
+                        type: string
+                      pathStyle:
+                        description: 'Whether the bucket is named in the path, and
+                          not in the host name. Default: true with an endpoint.'
+                        type: boolean
+                      region:
+                        description: 'Region of the bucket. Default with an endpoint:
+                          us-east-1.'
+                        maxLength: 64
+                        minLength: 1
+                        type: string
+                      secretName:
+                        description: Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+                          All its keys become environment variables. Without it, the
+                          identity of pod.serviceAccountName is used.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                      url:
+                        description: s3://BUCKET or s3://BUCKET/PREFIX. The bucket
+                          must exist. Give each cluster a prefix of its own.
+                        maxLength: 1024
+                        pattern: ^s3://[^/]+(/.*)?$
+                        type: string
+                    type: object
+                    x-kubernetes-validations:
+                    - message: a target has a url, such as s3://BUCKET/PREFIX, or
+                        a claimName
+                      rule: has(self.url) != has(self.claimName)
+                    - message: a target with a claimName has no other field
+                      rule: has(self.url) || !(has(self.endpoint) || has(self.region)
+                        || has(self.pathStyle) || has(self.secretName) || has(self.caSecretName))
+                  testSchedule:
+                    description: 'When to restore the newest backup as a test: a schedule,
+                      or never. Default: @daily.'
+                    maxLength: 128
+                    minLength: 1
+                    type: string
+                  timeZone:
+                    description: 'Time zone of the schedules, for example Europe/Berlin.
+                      Default: UTC.'
+                    maxLength: 64
+                    minLength: 1
+                    type: string
+                required:
+                - target
+                type: object
               bootstrap:
                 description: Where the first data of the cluster comes from. Without
                   this field, it starts empty. Once it has the data, this field has
                   no effect.
                 properties:
+                  fromBackup:
+                    description: Backups to restore. An empty object means the newest
+                      state in spec.backup.target. The new cluster skips revisions,
+                      so that watches of the old one start again.
+                    properties:
+                      at:
+                        description: 'A time with its zone, or a revision in quotes.
+                          Default: the newest state.'
+                        maxLength: 64
+                        type: string
+                        x-kubernetes-validations:
+                        - message: fromBackup.at is a time with its zone, such as
+                            2027-01-02T14:02:00+01:00, or a revision
+                          rule: self.matches('^([1-9][0-9]*|[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]+(Z|[-+][0-9]{2}:[0-9]{2}))$')
+                      identitySecretName:
+                        description: 'Secret with the private key of age for encrypted
+                          backups, under the key identity. Default: spec.backup.identitySecretName.'
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                      target:
+                        description: 'Where the backups are. Default: spec.backup.target.'
+                        properties:
+                          caSecretName:
+                            description: Secret with the CA of the S3 server (ca.crt).
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            type: string
+                          claimName:
+                            description: PersistentVolumeClaim to use instead of a
+                              bucket. The backups are in its directory kelvin-backup.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            type: string
+                          endpoint:
+                            description: 'URL of the S3 server, for example https://s3.example.org.
+                              Default: that of AWS.'
+                            maxLength: 1024
+                            pattern: ^https?://.+$
+                            type: string
+                          pathStyle:
+                            description: 'Whether the bucket is named in the path,
+                              and not in the host name. Default: true with an endpoint.'
+                            type: boolean
+                          region:
+                            description: 'Region of the bucket. Default with an endpoint:
+                              us-east-1.'
+                            maxLength: 64
+                            minLength: 1
+                            type: string
+                          secretName:
+                            description: Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+                              All its keys become environment variables. Without it,
+                              the identity of pod.serviceAccountName is used.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            type: string
+                          url:
+                            description: s3://BUCKET or s3://BUCKET/PREFIX. The bucket
+                              must exist. Give each cluster a prefix of its own.
+                            maxLength: 1024
+                            pattern: ^s3://[^/]+(/.*)?$
+                            type: string
+                        type: object
+                        x-kubernetes-validations:
+                        - message: a target has a url, such as s3://BUCKET/PREFIX,
+                            or a claimName
+                          rule: has(self.url) != has(self.claimName)
+                        - message: a target with a claimName has no other field
+                          rule: has(self.url) || !(has(self.endpoint) || has(self.region)
+                            || has(self.pathStyle) || has(self.secretName) || has(self.caSecretName))
+                      timeline:
+                        description: ID of the cluster whose backups are meant, if
+                          those of several clusters would fit.
+                        pattern: ^[0-9a-f]{16}$
+                        type: string
+                    type: object
                   fromEtcd:
                     description: A running etcd. The new cluster copies it, follows
                       it with the same revisions, and takes no writes before the cutover.
@@ -304,7 +495,7 @@ spec:
                 type: object
                 x-kubernetes-validations:
                 - message: 'a cluster has one origin: set only one field of bootstrap'
-                  rule: '[has(self.fromSnapshot), has(self.fromEtcd)].filter(given,
+                  rule: '[has(self.fromSnapshot), has(self.fromEtcd), has(self.fromBackup)].filter(given,
                     given).size() <= 1'
               clusterFormat:
                 description: 'Format of the cluster''s data: 1 or 2. Without this
@@ -2067,6 +2258,10 @@ spec:
               rule: has(self.auth) || !self.?bootstrap.fromEtcd.userSecretName.hasValue()
             - message: bootstrap.fromEtcd needs clusterFormat 2
               rule: self.?clusterFormat.orValue(2) == 2 || !self.?bootstrap.fromEtcd.hasValue()
+            - message: bootstrap.fromBackup needs a target, unless backup.target is
+                meant
+              rule: has(self.backup) || !self.?bootstrap.fromBackup.hasValue() ||
+                has(self.bootstrap.fromBackup.target)
           status:
             default:
               conditions: []
@@ -2088,6 +2283,64 @@ spec:
                     items:
                       type: string
                     type: array
+                type: object
+              backup:
+                description: The backups that spec.backup asks for.
+                properties:
+                  continuous:
+                    description: Whether every change is kept, and not only snapshots.
+                    type: boolean
+                  gaps:
+                    description: Number of gaps before that window. kelvin backup
+                      list shows them.
+                    maximum: 2.147483647E9
+                    minimum: -2.147483648E9
+                    type: integer
+                  healthy:
+                    description: Whether backups are being written. If they fail,
+                      the condition Degraded says why.
+                    type: boolean
+                  lagSeconds:
+                    description: Age of the newest state in the target.
+                    type: integer
+                  lastTest:
+                    description: The last test of the newest backup.
+                    properties:
+                      ok:
+                        description: Whether the backup was good.
+                        type: boolean
+                      restored:
+                        description: False if the backup was only checked, because
+                          its private key is missing.
+                        type: boolean
+                      time:
+                        description: Time of the test.
+                        type: string
+                    type: object
+                  nextSnapshotAt:
+                    description: Time of the next snapshot.
+                    type: string
+                  restorableFrom:
+                    description: Beginning of the newest window without a gap. Every
+                      moment in it can be restored.
+                    properties:
+                      revision:
+                        description: Revision of the state.
+                        type: integer
+                      time:
+                        description: Time of the state.
+                        type: string
+                    type: object
+                  restorableTo:
+                    description: End of that window.
+                    properties:
+                      revision:
+                        description: Revision of the state.
+                        type: integer
+                      time:
+                        description: Time of the state.
+                        type: string
+                    type: object
                 type: object
               certificatesExpireAt:
                 description: Time at which the certificates expire. The operator renews
@@ -2253,6 +2506,17 @@ spec:
                 maximum: 2.147483647E9
                 minimum: -2.147483648E9
                 type: integer
+              restored:
+                description: The state of the old cluster that spec.bootstrap.fromBackup
+                  has reached.
+                properties:
+                  revision:
+                    description: Revision of the state.
+                    type: integer
+                  time:
+                    description: Time of the state.
+                    type: string
+                type: object
               selector:
                 description: Selector of the pods, for kubectl scale and autoscalers.
                 type: string

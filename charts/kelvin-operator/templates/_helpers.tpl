@@ -25,7 +25,10 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
   resources: [kvclusters]
   verbs: [get, list, watch]
 - apiGroups: [kelvin.dev]
-  resources: [kvclusters/status]
+  resources: [kvbackups]
+  verbs: [list, create, delete]
+- apiGroups: [kelvin.dev]
+  resources: [kvclusters/status, kvbackups/status]
   verbs: [update]
 # Asked for where owner references that block deletion are checked (OpenShift).
 - apiGroups: [kelvin.dev]

@@ -34,11 +34,13 @@ class ChartsTest {
               "topologySpreadConstraints", "topologySpreadConstraints"));
 
   @Test
-  void theOperatorsChartBringsTheGeneratedResourceType() {
-    assertEquals(
-        Project.read("crds/" + CRD),
-        Project.read("charts/kelvin-operator/files/" + CRD),
-        "run: make manifests");
+  void theOperatorsChartBringsTheGeneratedResourceTypes() {
+    for (var file : List.of(CRD, "kvbackups.kelvin.dev-v1.yml")) {
+      assertEquals(
+          Project.read("crds/" + file),
+          Project.read("charts/kelvin-operator/files/" + file),
+          "run: make manifests");
+    }
   }
 
   @Test

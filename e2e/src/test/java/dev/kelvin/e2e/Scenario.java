@@ -19,6 +19,7 @@ final class Scenario
         LifecycleMethodExecutionExceptionHandler,
         TestExecutionExceptionHandler {
   private final Supplier<Kubernetes> kubernetes;
+  private final String suffix;
   private Shell shell;
   private String namespace;
 
@@ -28,7 +29,13 @@ final class Scenario
 
   /** On a cluster of the test class's own. */
   Scenario(Supplier<Kubernetes> kubernetes) {
+    this(kubernetes, "");
+  }
+
+  /** With a suffix for the name, a test class can have a second namespace. */
+  Scenario(Supplier<Kubernetes> kubernetes, String suffix) {
     this.kubernetes = kubernetes;
+    this.suffix = suffix;
   }
 
   Kubernetes kubernetes() {
@@ -44,7 +51,13 @@ final class Scenario
                 .getRequiredTestClass()
                 .getSimpleName()
                 .replaceAll("IT$", "")
-                .toLowerCase(Locale.ROOT);
+                .toLowerCase(Locale.ROOT)
+            + suffix;
+    renewNamespace();
+  }
+
+  /** Deletes the namespace with all that is in it, and creates it again. */
+  void renewNamespace() {
     shell.run("kubectl delete namespace %s --ignore-not-found".formatted(namespace));
     shell.run("kubectl create namespace " + namespace);
     shell.run(

@@ -172,6 +172,9 @@ public final class Actor {
 
   /** The snapshot that the spec names, with its path in the pod. */
   private static Snapshot snapshot(KvCluster cluster) {
+    if (Effective.of(cluster).fromBackup().isPresent()) {
+      return Snapshot.newBuilder().setPath(Names.RESTORED_PATH).build();
+    }
     var from = Effective.of(cluster).fromSnapshot().orElseThrow();
     return Snapshot.newBuilder()
         .setPath(Names.SNAPSHOT_PATH + "/" + from.path())

@@ -1,5 +1,6 @@
 package dev.kelvin.operator.app;
 
+import dev.kelvin.operator.crd.BackupStatus;
 import dev.kelvin.operator.decide.Condition;
 import dev.kelvin.operator.decide.Condition.Type;
 import io.micrometer.core.instrument.Gauge;
@@ -18,7 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * Exports the conditions of all clusters as the gauge {@code kelvin_cluster_condition}. The value
- * is 1 if a condition is true, NaN if it is unknown, otherwise 0. Thread-safe.
+ * is 1 if a condition is true, NaN if it is unknown, otherwise 0. A cluster with backups also has
+ * each {@link BackupGauge}. Thread-safe.
  */
 final class ConditionMetrics {
   /**
@@ -40,14 +42,16 @@ final class ConditionMetrics {
     private volatile Set<Type> holding = Set.of();
     private volatile boolean decided;
     private volatile Instant told;
+    private volatile BackupStatus backup;
     private List<Meter> meters = List.of();
+    private List<Meter> backupMeters = List.of();
 
     OneCluster(Instant told) {
       this.told = told;
     }
   }
 
-  void tell(String namespace, String name, List<Condition> conditions) {
+  void tell(String namespace, String name, List<Condition> conditions, BackupStatus backup) {
     tell(
         namespace,
         name,
@@ -55,15 +59,17 @@ final class ConditionMetrics {
             .filter(Condition::holds)
             .map(Condition::type)
             .collect(Collectors.toSet()),
-        true);
+        true,
+        backup);
   }
 
   /** Reports a cluster for which nothing can be decided. Whether it is available is unknown. */
   void undecided(String namespace, String name) {
-    tell(namespace, name, EnumSet.of(Type.DEGRADED, Type.STALLED), false);
+    tell(namespace, name, EnumSet.of(Type.DEGRADED, Type.STALLED), false, null);
   }
 
-  private void tell(String namespace, String name, Set<Type> holding, boolean decided) {
+  private void tell(
+      String namespace, String name, Set<Type> holding, boolean decided, BackupStatus backup) {
     var now = clock.instant();
     var cluster = clusters.computeIfAbsent(namespace + "/" + name, _ -> new OneCluster(now));
     cluster.holding = holding;
@@ -72,6 +78,11 @@ final class ConditionMetrics {
     if (cluster.meters.isEmpty()) {
       cluster.meters =
           Stream.of(Type.values()).map(t -> gauge(namespace, name, t, cluster)).toList();
+    }
+    cluster.backup = backup;
+    if (backup != null && cluster.backupMeters.isEmpty()) {
+      cluster.backupMeters =
+          Stream.of(BackupGauge.values()).map(g -> gauge(namespace, name, g, cluster)).toList();
     }
     clusters.entrySet().removeIf(c -> isGone(c.getValue()) && forget(c.getValue()));
   }
@@ -82,6 +93,14 @@ final class ConditionMetrics {
         .tag("namespace", namespace)
         .tag("name", name)
         .tag("type", type.word())
+        .strongReference(true)
+        .register(registry);
+  }
+
+  private Meter gauge(String namespace, String name, BackupGauge gauge, OneCluster cluster) {
+    return Gauge.builder(gauge.meterName(), cluster, c -> gauge.value(isGone(c) ? null : c.backup))
+        .description(gauge.description)
+        .tags("namespace", namespace, "name", name)
         .strongReference(true)
         .register(registry);
   }
@@ -97,6 +116,7 @@ final class ConditionMetrics {
 
   private boolean forget(OneCluster cluster) {
     cluster.meters.forEach(registry::remove);
+    cluster.backupMeters.forEach(registry::remove);
     return true;
   }
 }

@@ -3,6 +3,7 @@ package dev.kelvin.operator.app;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.operator.act.Actor;
 import dev.kelvin.operator.act.Actor.Outcome;
+import dev.kelvin.operator.act.BackupRequests;
 import dev.kelvin.operator.act.Objects;
 import dev.kelvin.operator.act.Upkeep;
 import dev.kelvin.operator.admin.AdminException;
@@ -77,6 +78,7 @@ final class Rounds {
   private final Children children;
   private final UpgradeGate upgrades;
   private final Upkeep upkeep;
+  private final BackupRequests backups;
   private final Actor actor;
   private final Reporter reporter;
   private final Faults faults;
@@ -90,6 +92,7 @@ final class Rounds {
       Children children,
       Upgrades upgrades,
       Upkeep upkeep,
+      BackupRequests backups,
       Actor actor,
       Reporter reporter,
       Faults faults,
@@ -99,6 +102,7 @@ final class Rounds {
     this.children = children;
     this.upgrades = new UpgradeGate(upgrades, children.version());
     this.upkeep = upkeep;
+    this.backups = backups;
     this.actor = actor;
     this.reporter = reporter;
     this.faults = faults;
@@ -117,6 +121,7 @@ final class Rounds {
     private String told = "";
     private String refused = "";
     private String held = "";
+    private String backupFailure = "";
     private Step step;
     private Instant since = Instant.MIN;
     private int repeats;
@@ -266,19 +271,37 @@ final class Rounds {
       }
     }
     faults.after(step);
-    reporter.status(outcome.cluster(), facts, outcome.recorded(), decision, now);
+    var reported = reporter.status(outcome.cluster(), facts, outcome.recorded(), decision, now);
     course.ready = decision.holds(Condition.Type.READY);
     if (!failed) {
       course.failures = 0;
     }
-    conditions.tell(namespace, name, decision.conditions());
+    conditions.tell(namespace, name, decision.conditions(), reported.getStatus().backup());
     upgrades.report(where, seen.cluster(), decision, upgrade.isEmpty(), now);
     for (var condition : decision.conditions()) {
       // The step may have written these conditions already.
       var news = Story.of(seen.cluster().getStatus(), condition);
       news.ifPresent(s -> tell(course, seen.cluster(), s, s.reason() + s.message(), now));
     }
+    if (step instanceof Step.Wait && !facts.wanted().paused()) {
+      tendBackups(course, where, seen, now);
+    }
     return Optional.of(next);
+  }
+
+  /** A failure does not delay the next round, because the cluster needs no KvBackup. */
+  private void tendBackups(Course course, String where, Observation seen, Instant now) {
+    try {
+      backups.tend(seen.tasks(), now);
+      course.backupFailure = "";
+    } catch (KubernetesClientException e) {
+      if (!course.backupFailure.equals(Words.of(e))) {
+        course.backupFailure = Words.of(e);
+        LOG.warnf(
+            "%s: KvBackups need their resource type and the rights to it: %s",
+            where, course.backupFailure);
+      }
+    }
   }
 
   /** Whether a step was refused for a reason that usually passes within seconds. */

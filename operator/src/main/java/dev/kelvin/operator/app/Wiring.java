@@ -1,6 +1,7 @@
 package dev.kelvin.operator.app;
 
 import dev.kelvin.operator.act.Actor;
+import dev.kelvin.operator.act.BackupRequests;
 import dev.kelvin.operator.act.Objects;
 import dev.kelvin.operator.act.Upkeep;
 import dev.kelvin.operator.admin.AdminClient;
@@ -116,6 +117,7 @@ class Wiring {
         children,
         new Upgrades(settings.upgradeAutomatic(), settings.upgradePause(), clock.instant()),
         new Upkeep(client, children),
+        new BackupRequests(client),
         new Actor(new Objects(client, children), admin, reporter),
         reporter,
         new Faults(

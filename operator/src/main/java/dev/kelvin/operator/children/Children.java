@@ -3,6 +3,7 @@ package dev.kelvin.operator.children;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.crd.Storage;
 import dev.kelvin.operator.crd.Tls.ClientCertificates;
+import dev.kelvin.operator.facts.Task;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -13,6 +14,7 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.nio.charset.StandardCharsets;
@@ -86,6 +88,9 @@ public record Children(String repository, String version, String namespace) {
       built.add(Network.leaderService(names, effective, meta(cluster, names.leaderService())));
     }
     built.add(Policy.of(names, effective, namespace, open, meta(cluster, names.networkPolicy())));
+    if (effective.backup().isPresent()) {
+      built.add(Policy.ofWriter(names, namespace, meta(cluster, names.task(Task.BACKUP))));
+    }
     if (budget > 0) {
       built.add(Network.budget(names, budget, meta(cluster, names.budget())));
     }
@@ -117,6 +122,10 @@ public record Children(String repository, String version, String namespace) {
     Map<String, Object> parts = new HashMap<>();
     parts.put("image", image);
     parts.put("snapshot", snapshot ? effective.fromSnapshot().orElse(null) : null);
+    if (snapshot && effective.fromBackup().isPresent()) {
+      parts.put("backup", effective.fromBackup().get());
+      parts.put("taskResources", spec.taskResources());
+    }
     parts.put("resources", spec.resources());
     parts.put("node", spec.node());
     parts.put("pod", spec.pod());
@@ -254,6 +263,8 @@ public record Children(String repository, String version, String namespace) {
   public static List<HasMetadata> optional(KvCluster cluster, Set<Extension> extensions) {
     var names = names(cluster);
     List<HasMetadata> optional = new ArrayList<>();
+    optional.add(
+        new NetworkPolicyBuilder().withMetadata(named(names, names.task(Task.BACKUP))).build());
     optional.add(new ServiceBuilder().withMetadata(named(names, names.leaderService())).build());
     optional.add(
         new PodDisruptionBudgetBuilder().withMetadata(named(names, names.budget())).build());
@@ -275,7 +286,7 @@ public record Children(String repository, String version, String namespace) {
     return new Names(cluster.getMetadata().getName(), cluster.getMetadata().getNamespace());
   }
 
-  static ObjectMeta meta(KvCluster cluster, String name) {
+  public static ObjectMeta meta(KvCluster cluster, String name) {
     var inherited = Effective.of(cluster).inheritedMetadata();
     return new ObjectMetaBuilder()
         .withName(name)

@@ -1,7 +1,9 @@
 package dev.kelvin.operator.children;
 
 import dev.kelvin.operator.crd.Auth;
+import dev.kelvin.operator.crd.Backup;
 import dev.kelvin.operator.crd.Bootstrap;
+import dev.kelvin.operator.crd.FromBackup;
 import dev.kelvin.operator.crd.FromEtcd;
 import dev.kelvin.operator.crd.InheritedMetadata;
 import dev.kelvin.operator.crd.IssuerReference;
@@ -26,7 +28,7 @@ public final class Effective {
   private static final KvClusterSpec EMPTY =
       new KvClusterSpec(
           null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-          null, null, null, null);
+          null, null, null, null, null);
   private static final Storage STORAGE =
       new Storage("10Gi", null, null, Storage.AfterUse.Retain, Storage.AfterUse.Retain);
   private static final PodExtras POD =
@@ -174,6 +176,25 @@ public final class Effective {
   /** The snapshot to found the cluster from; empty if the cluster begins without data. */
   public Optional<Bootstrap.FromSnapshot> fromSnapshot() {
     return Optional.ofNullable(spec.bootstrap()).map(Bootstrap::fromSnapshot);
+  }
+
+  public Optional<Backup> backup() {
+    return Optional.ofNullable(spec.backup());
+  }
+
+  /** The backups to restore, with the defaults that {@code spec.backup} gives. */
+  public Optional<FromBackup> fromBackup() {
+    return Optional.ofNullable(spec.bootstrap())
+        .map(Bootstrap::fromBackup)
+        .map(
+            from ->
+                new FromBackup(
+                    Objects.requireNonNullElseGet(from.target(), () -> spec.backup().target()),
+                    from.at(),
+                    from.timeline(),
+                    Optional.ofNullable(from.identitySecretName())
+                        .or(() -> backup().map(Backup::identitySecretName))
+                        .orElse(null)));
   }
 
   public Optional<FromEtcd> fromEtcd() {

@@ -79,6 +79,12 @@ public record Names(String cluster, String namespace) {
   /** Path where a pod mounts the volume with a snapshot. */
   public static final String SNAPSHOT_PATH = "/var/lib/kelvin-snapshot";
 
+  /** Name of the container that makes a snapshot from backups before the first node starts. */
+  public static final String RESTORE = "kelvin-restore";
+
+  /** Path of that snapshot. */
+  public static final String RESTORED_PATH = SNAPSHOT_PATH + "/restored.db";
+
   public static final int CLIENT_PORT = 2379;
   public static final int PEER_PORT = 2380;
   public static final int HTTP_PORT = 2381;

@@ -44,15 +44,9 @@ public final class Policy {
     ports.add(port("http"));
     OptionalPort.open(effective).forEach(d -> ports.add(port(d.portName)));
     boolean stays = open && effective.network().from() == null;
-    Map<String, String> namespaces =
-        operator.isEmpty() ? Map.of() : Map.of("kubernetes.io/metadata.name", operator);
     List<NetworkPolicyPeer> peers = new ArrayList<>();
     peers.add(new NetworkPolicyPeerBuilder().withPodSelector(selector(names.selector())).build());
-    peers.add(
-        new NetworkPolicyPeerBuilder()
-            .withNamespaceSelector(selector(namespaces))
-            .withPodSelector(OPERATOR)
-            .build());
+    peers.add(operatorIn(operator));
     return new NetworkPolicyBuilder()
         .withMetadata(
             new ObjectMetaBuilder(meta).addToAnnotations(OPEN, Boolean.toString(stays)).build())
@@ -111,10 +105,37 @@ public final class Policy {
             .anyMatch(Policy::isOperatorAnywhere);
   }
 
+  /** Lets the operator, and nobody else, ask the writer of backups for its status. */
+  static NetworkPolicy ofWriter(Names names, String operator, ObjectMeta meta) {
+    return new NetworkPolicyBuilder()
+        .withMetadata(meta)
+        .withNewSpec()
+        .withPodSelector(selector(names.taskSelector()))
+        .withPolicyTypes("Ingress")
+        .addNewIngress()
+        .addNewPort()
+        .withProtocol("TCP")
+        .withNewPort(Names.HTTP_PORT)
+        .endPort()
+        .withFrom(operatorIn(operator))
+        .endIngress()
+        .endSpec()
+        .build();
+  }
+
+  private static NetworkPolicyPeer operatorIn(String namespace) {
+    Map<String, String> namespaces =
+        namespace.isEmpty() ? Map.of() : Map.of("kubernetes.io/metadata.name", namespace);
+    return new NetworkPolicyPeerBuilder()
+        .withNamespaceSelector(selector(namespaces))
+        .withPodSelector(OPERATOR)
+        .build();
+  }
+
   private static List<NetworkPolicyIngressRule> tasks(Names names, Effective effective) {
     var pods =
         new NetworkPolicyPeerBuilder().withPodSelector(selector(names.taskSelector())).build();
-    return effective.fromEtcd().isPresent()
+    return effective.fromEtcd().isPresent() || effective.backup().isPresent()
         ? List.of(new NetworkPolicyIngressRule(List.of(pods), List.of(port("client"))))
         : List.of();
   }

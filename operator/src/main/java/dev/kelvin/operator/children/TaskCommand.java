@@ -34,9 +34,7 @@ final class TaskCommand {
 
   TaskCommand(String... words) {
     Stream.of(words).forEach(this::argument);
-    mount(
-        new VolumeBuilder().withName("kelvin-work").withNewEmptyDir().endEmptyDir().build(),
-        "/tmp");
+    emptyDirectory("kelvin-work", "/tmp");
     option("work-dir", "/tmp");
   }
 
@@ -68,7 +66,8 @@ final class TaskCommand {
             .addNewItem(key, null, key)
             .endSecret()
             .build(),
-        "/etc/" + name);
+        "/etc/" + name,
+        null);
     return option(option, "/etc/" + name + "/" + key);
   }
 
@@ -87,9 +86,50 @@ final class TaskCommand {
     return this;
   }
 
-  void mount(Volume volume, String path) {
+  /** Makes all keys of a Secret variables, unless no Secret is named. */
+  TaskCommand variables(@Nullable String secret, String... needed) {
+    if (secret != null) {
+      keysOf(secret).addAll(List.of(needed));
+      container.addNewEnvFrom().withNewSecretRef(secret, false).endEnvFrom();
+    }
+    return this;
+  }
+
+  /** Lets the command go on for some time after its pod was told to stop. */
+  TaskCommand stopAfter(int seconds) {
+    container
+        .withNewLifecycle()
+        .withNewPreStop()
+        .withNewExec()
+        .withCommand("sleep", Integer.toString(seconds))
+        .endExec()
+        .endPreStop()
+        .endLifecycle();
+    return this;
+  }
+
+  TaskCommand emptyDirectory(String name, String path) {
+    mount(new VolumeBuilder().withName(name).withNewEmptyDir().endEmptyDir().build(), path, null);
+    return this;
+  }
+
+  /** Mounts the directory of a claim that has the name of the volume. */
+  TaskCommand claim(String name, String claim, String path) {
+    mount(
+        new VolumeBuilder().withName(name).withNewPersistentVolumeClaim(claim, false).build(),
+        path,
+        name);
+    return this;
+  }
+
+  private void mount(Volume volume, String path, @Nullable String subPath) {
     volumes.add(volume);
-    container.addNewVolumeMount().withName(volume.getName()).withMountPath(path).endVolumeMount();
+    container
+        .addNewVolumeMount()
+        .withName(volume.getName())
+        .withMountPath(path)
+        .withSubPath(subPath)
+        .endVolumeMount();
   }
 
   private Set<String> keysOf(String secret) {

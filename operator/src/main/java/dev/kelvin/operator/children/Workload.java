@@ -61,7 +61,7 @@ final class Workload {
    * How long a node continues to answer after its pod was told to stop. After this time, no service
    * leads to the pod any more.
    */
-  private static final int FAREWELL_SECONDS = 5;
+  static final int FAREWELL_SECONDS = 5;
 
   private Workload() {}
 
@@ -132,6 +132,8 @@ final class Workload {
     if (PeerToken.isNeeded(shape.tls())) {
       volumes.add(PeerToken.volume(names));
     }
+    var restore = effective.fromBackup().filter(_ -> shape.snapshot()).map(BackupTasks::restore);
+    restore.map(TaskCommand::volumes).ifPresent(volumes::addAll);
     if (shape.snapshot()) {
       effective.fromSnapshot().map(Workload::snapshot).ifPresent(volumes::add);
     }
@@ -142,6 +144,9 @@ final class Workload {
             Objects.requireNonNullElseGet(
                 extras.topologySpreadConstraints(), () -> List.of(overZones(names))))
         .withInitContainers(extras.initContainers())
+        .addAllToInitContainers(
+            restore.map(command -> command.container(Names.RESTORE, image, effective)).stream()
+                .toList())
         .withContainers(container(names, effective, shape, image))
         .addAllToContainers(Objects.requireNonNullElse(extras.containers(), List.of()))
         .withVolumes(volumes)
@@ -322,7 +327,8 @@ final class Workload {
     if (PeerToken.isNeeded(shape.tls())) {
       mounts.add(PeerToken.mount());
     }
-    if (shape.snapshot() && effective.fromSnapshot().isPresent()) {
+    if (shape.snapshot()
+        && (effective.fromSnapshot().isPresent() || effective.fromBackup().isPresent())) {
       mounts.add(
           new VolumeMountBuilder()
               .withName(Names.SNAPSHOT)

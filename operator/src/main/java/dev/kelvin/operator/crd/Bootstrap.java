@@ -12,7 +12,8 @@ import io.fabric8.generator.annotation.ValidationRule;
 /** The field {@code spec.bootstrap}: how the cluster begins. */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @ValidationRule(
-    value = "[has(self.fromSnapshot), has(self.fromEtcd)].filter(given, given).size() <= 1",
+    value =
+        "[has(self.fromSnapshot), has(self.fromEtcd), has(self.fromBackup)].filter(given, given).size() <= 1",
     message = "a cluster has one origin: set only one field of bootstrap")
 public record Bootstrap(
     @JsonPropertyDescription(
@@ -20,7 +21,10 @@ public record Bootstrap(
         FromSnapshot fromSnapshot,
     @JsonPropertyDescription(
             "A running etcd. The new cluster copies it, follows it with the same revisions, and takes no writes before the cutover.")
-        FromEtcd fromEtcd) {
+        FromEtcd fromEtcd,
+    @JsonPropertyDescription(
+            "Backups to restore. An empty object means the newest state in spec.backup.target. The new cluster skips revisions, so that watches of the old one start again.")
+        FromBackup fromBackup) {
 
   /** A snapshot file in a volume. */
   @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -56,6 +56,10 @@ import java.util.stream.Collectors;
     jsonPath = ".status.clusterFormat",
     type = AdditionalPrinterColumn.Type.INTEGER,
     priority = 1)
+@AdditionalPrinterColumn(
+    name = "Backed-Up",
+    jsonPath = ".status.backup.restorableTo.time",
+    priority = 1)
 @AdditionalPrinterColumn(name = "Cluster-ID", jsonPath = ".status.clusterId", priority = 1)
 @AdditionalPrinterColumn(
     name = "Certificates-Expire",

@@ -39,6 +39,10 @@ import io.fabric8.kubernetes.model.annotation.SpecReplicas;
 @ValidationRule(
     value = "self.?clusterFormat.orValue(2) == 2 || !self.?bootstrap.fromEtcd.hasValue()",
     message = "bootstrap.fromEtcd needs clusterFormat 2")
+@ValidationRule(
+    value =
+        "has(self.backup) || !self.?bootstrap.fromBackup.hasValue() || has(self.bootstrap.fromBackup.target)",
+    message = "bootstrap.fromBackup needs a target, unless backup.target is meant")
 public record KvClusterSpec(
     @JsonPropertyDescription(
             "Number of members: 1, 3, 5 or 7. A cluster of 3 tolerates the loss of one member, a cluster of 5 of two, and a cluster of 7 of three. You can change the number at any time, also with kubectl scale.")
@@ -98,4 +102,7 @@ public record KvClusterSpec(
         Integer clusterFormat,
     @JsonPropertyDescription(
             "CPU and memory of each container that migrates, backs up or restores the cluster. Default: requests of 50m and 192Mi, and a limit of 768Mi.")
-        ResourceRequirements taskResources) {}
+        ResourceRequirements taskResources,
+    @JsonPropertyDescription(
+            "Backups: snapshots on a schedule, and every change between them. They stay when you remove this field or delete the cluster.")
+        Backup backup) {}

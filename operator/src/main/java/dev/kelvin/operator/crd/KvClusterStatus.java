@@ -48,7 +48,11 @@ public record KvClusterStatus(
         String certificatesExpireAt,
     @JsonPropertyDescription("Format of the cluster's data.") Integer clusterFormat,
     @JsonPropertyDescription("The migration that spec.bootstrap.fromEtcd asks for.")
-        MigrationStatus migration) {
+        MigrationStatus migration,
+    @JsonPropertyDescription("The backups that spec.backup asks for.") BackupStatus backup,
+    @JsonPropertyDescription(
+            "The state of the old cluster that spec.bootstrap.fromBackup has reached.")
+        BackupStatus.Point restored) {
 
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record MemberStatus(

@@ -30,7 +30,8 @@ public record Condition(Type type, boolean holds, String reason, String message)
           Authentication.LOGIN_REFUSED);
 
   /** With these reasons, the condition Degraded reports that data is in danger. */
-  public static final Set<String> DATA_TROUBLES = Set.of(Repair.DAMAGED, Volumes.BEING_DELETED);
+  public static final Set<String> DATA_TROUBLES =
+      Set.of(Repair.DAMAGED, Volumes.BEING_DELETED, BackingUp.FAILS, BackingUp.RESTORE_FAILS);
 
   public enum Type {
     READY("Ready"),

@@ -230,6 +230,7 @@ final class Conditions {
     if (overdue(view)) {
       troubles.add(stuck(view, step));
     }
+    BackingUp.trouble(view.facts().tasks()).ifPresent(troubles::add);
     Migrating.trouble(view).ifPresent(troubles::add);
     unwell(view).ifPresent(troubles::add);
     troubles.addAll(refused(view, _ -> true));
@@ -258,6 +259,7 @@ final class Conditions {
     Certification.trouble(view).ifPresent(troubles::add);
     Authentication.trouble(view).ifPresent(troubles::add);
     troubles.addAll(Alarms.of(view));
+    BackingUp.restoreTrouble(view).ifPresent(troubles::add);
     FoundingOnce.refusal(view)
         .ifPresent(said -> troubles.add(new Trouble(FoundingOnce.REFUSED, said)));
     QuorumRecovery.mistake(view)

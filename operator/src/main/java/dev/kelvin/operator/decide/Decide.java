@@ -24,6 +24,7 @@ import java.util.Optional;
  *   <li>{@link Leadership}: waits while there is no leader.
  *   <li>{@link Authentication}: makes users as the spec declares them, and has clients log in.
  *   <li>{@link Migrating}: starts and deletes the tasks of a migration from etcd.
+ *   <li>{@link BackingUp}: starts and deletes the writer of backups.
  *   <li>{@link Repair}: removes a damaged member, and has its data set aside.
  *   <li>{@link Membership}: makes every pod below the goal a voter.
  *   <li>{@link Shrinking}: removes the members above the goal.
@@ -37,6 +38,7 @@ import java.util.Optional;
  *   <li>{@link Children#OTHERS}: waits until all other child objects are written.
  *   <li>{@link FormatSwitch}: switches to the cluster format in the spec.
  *   <li>{@link Migrating#UNFINISHED}: waits for the cutover.
+ *   <li>{@link BackingUp#STARTS}: waits until the writer works or fails.
  *   <li>{@link Volumes#SMALL}: reports volumes that are too small.
  * </ol>
  *
@@ -57,6 +59,7 @@ public final class Decide {
           new Leadership(),
           new Authentication(),
           new Migrating(),
+          new BackingUp(),
           new Repair(),
           new Membership(),
           new Shrinking(),
@@ -70,6 +73,7 @@ public final class Decide {
           Children.OTHERS,
           new FormatSwitch(),
           Migrating.UNFINISHED,
+          BackingUp.STARTS,
           Volumes.SMALL);
 
   /**

@@ -46,6 +46,9 @@ final class FoundingOnce implements Concern {
    */
   private static Optional<Step> record(View view) {
     var first = view.facts().pod(0);
+    if (view.facts().tasks().backups().restoring()) {
+      return View.wait("Restoring", "%s restores the backup", view.pod(0));
+    }
     var silent =
         mayHaveData(view).filter(o -> view.facts().pod(o).flatMap(Pod::node).isEmpty()).findFirst();
     if (silent.isPresent()) {

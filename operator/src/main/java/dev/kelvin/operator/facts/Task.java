@@ -8,7 +8,8 @@ import org.jspecify.annotations.NullMarked;
 public enum Task {
   FOLLOW,
   CUTOVER,
-  ABANDON;
+  ABANDON,
+  BACKUP;
 
   /** The name in labels, in messages and in the names of objects. */
   public String word() {

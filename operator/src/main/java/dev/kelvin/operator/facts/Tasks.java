@@ -13,8 +13,11 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record Tasks(
-    Map<Task, TaskRun> runs, Map<Task, String> missing, Optional<Migration> migration) {
-  public static final Tasks NONE = new Tasks(Map.of(), Map.of(), Optional.empty());
+    Map<Task, TaskRun> runs,
+    Map<Task, String> missing,
+    Optional<Migration> migration,
+    Backups backups) {
+  public static final Tasks NONE = new Tasks(Map.of(), Map.of(), Optional.empty(), Backups.NONE);
 
   public Optional<TaskRun> run(Task task) {
     return Optional.ofNullable(runs.get(task));

@@ -39,6 +39,7 @@ public final class Memory {
   private static final Duration REST = Duration.ofSeconds(30);
 
   private final Map<String, Instant> silent = new HashMap<>();
+  private final BackupObserver backups = new BackupObserver();
   private StatefulSet statefulSet;
   private Secret certificate;
   private Optional<ClientTls> tls = Optional.empty();
@@ -226,6 +227,10 @@ public final class Memory {
    */
   Instant silent(String uid, Instant now) {
     return silent.computeIfAbsent(uid, u -> now);
+  }
+
+  BackupObserver backups() {
+    return backups;
   }
 
   boolean mayHaveTasks() {

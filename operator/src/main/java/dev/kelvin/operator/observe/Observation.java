@@ -195,11 +195,9 @@ public record Observation(
         effective.leaderService().enabled(),
         effective
             .fromSnapshot()
-            .map(
-                from ->
-                    new Wanted.FromSnapshot(
-                        children.digest(cluster, image, true),
-                        Boolean.TRUE.equals(from.markCompacted()))),
+            .map(from -> Boolean.TRUE.equals(from.markCompacted()))
+            .or(() -> effective.fromBackup().map(_ -> true))
+            .map(bumped -> new Wanted.FromSnapshot(children.digest(cluster, image, true), bumped)),
         Optional.ofNullable(effective.spec().recovery())
             .map(r -> new RecoveryWish(r.name(), r.survivor())),
         effective.clusterFormat());

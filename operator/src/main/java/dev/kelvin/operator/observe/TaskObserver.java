@@ -3,6 +3,7 @@ package dev.kelvin.operator.observe;
 import static dev.kelvin.operator.observe.Observation.annotation;
 
 import com.google.common.primitives.Ints;
+import dev.kelvin.operator.children.BackupTasks;
 import dev.kelvin.operator.children.Children;
 import dev.kelvin.operator.children.Effective;
 import dev.kelvin.operator.children.MigrationTasks;
@@ -53,11 +54,15 @@ final class TaskObserver {
   /**
    * @param nodes the pods of the nodes
    */
-  TaskReading look(KvCluster cluster, String image, List<Pod> nodes, Memory memory, Instant now) {
+  TaskReading look(KvCluster cluster, String image, List<Pod> nodes, Memory memory, Instant now)
+      throws InterruptedException {
     var effective = Effective.of(cluster);
     var builder = builder(cluster, image, nodes);
     Map<Task, TaskObject> built = new EnumMap<>(Task.class);
     effective.fromEtcd().ifPresent(from -> built.putAll(MigrationTasks.of(builder, from)));
+    effective
+        .backup()
+        .ifPresent(backup -> built.put(Task.BACKUP, BackupTasks.writer(builder, backup)));
     var present =
         built.isEmpty() && !memory.mayHaveTasks() ? Map.<Task, HasMetadata>of() : present(cluster);
     memory.mayHaveTasks(!built.isEmpty() || !present.isEmpty());
@@ -87,7 +92,11 @@ final class TaskObserver {
             .map(
                 from ->
                     migration(cluster, from, present.get(Task.CUTOVER), runs.get(Task.CUTOVER)));
-    return new TaskReading(new Tasks(runs, missing, migration), built, present);
+    var writer =
+        Optional.ofNullable(present.get(Task.BACKUP)).map(object -> TaskPod.of(object, pods));
+    var backups = memory.backups().look(builder, writer, nodes, now);
+    return new TaskReading(
+        new Tasks(runs, missing, migration, backups), built, present, Optional.of(builder));
   }
 
   private TaskBuilder builder(KvCluster cluster, String image, List<Pod> nodes) {

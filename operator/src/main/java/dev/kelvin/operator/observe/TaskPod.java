@@ -4,6 +4,7 @@ import static dev.kelvin.operator.observe.Observation.annotation;
 
 import dev.kelvin.operator.children.Names;
 import dev.kelvin.operator.facts.TaskRun.State;
+import dev.kelvin.operator.facts.WriterStatus;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
@@ -88,6 +89,14 @@ public record TaskPod(HasMetadata owner, Optional<Pod> pod) {
               .or(() -> pod.map(Pod::getStatus).map(Troubles::of).filter(why -> !why.isEmpty()))
               .orElseGet(() -> delay(now));
     };
+  }
+
+  /** The snapshot that a Job has saved; empty if it has not, or if its pod is gone. */
+  public Optional<WriterStatus.Snapshot> saved() {
+    return container()
+        .flatMap(Troubles::lastEnd)
+        .filter(end -> end.getExitCode() == 0)
+        .flatMap(end -> BackupJson.read(end.getMessage(), WriterStatus.Snapshot.class));
   }
 
   boolean hasRunLong(Instant now) {

@@ -1,5 +1,6 @@
 package dev.kelvin.operator.observe;
 
+import dev.kelvin.operator.children.Names;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
@@ -31,6 +32,9 @@ final class Troubles {
   private static Optional<String> container(PodStatus status) {
     return Stream.concat(
             status.getInitContainerStatuses().stream(), status.getContainerStatuses().stream())
+
+        // The failure of a restore has a reason of its own.
+        .filter(c -> !Names.RESTORE.equals(c.getName()) || lastEnd(c).isEmpty())
         .flatMap(c -> waiting(c).stream())
         .findFirst();
   }
@@ -48,6 +52,10 @@ final class Troubles {
    * wrote no message, the kubelet provides the end of its log.
    */
   static String lastWords(ContainerStateTerminated end) {
+    var failure = BackupJson.failure(end.getMessage());
+    if (failure.isPresent()) {
+      return failure.get();
+    }
     var said =
         Objects.requireNonNullElse(end.getMessage(), "")
             .lines()

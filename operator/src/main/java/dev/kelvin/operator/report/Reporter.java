@@ -109,7 +109,9 @@ public final class Reporter {
         s.storageCapacity(),
         s.certificatesExpireAt(),
         s.clusterFormat(),
-        s.migration());
+        s.migration(),
+        s.backup(),
+        s.restored());
   }
 
   private static MemberStatus rounded(MemberStatus m) {

@@ -30,7 +30,7 @@ public final class StatusReport {
   private static final KvClusterStatus NOTHING =
       new KvClusterStatus(
           null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-          null, null);
+          null, null, null, null);
 
   private StatusReport() {}
 
@@ -84,7 +84,9 @@ public final class StatusReport {
             ? null
             : facts.tls().issued().map(c -> c.end().toString()).orElse(null),
         leader.map(NodeStatus::clusterFormat).orElse(last.clusterFormat()),
-        MigrationReport.of(facts.tasks(), leader.map(NodeStatus::migration), last.migration()));
+        MigrationReport.of(facts.tasks(), leader.map(NodeStatus::migration), last.migration()),
+        BackupReport.of(facts.tasks(), last.backup(), now),
+        facts.tasks().backups().restored().map(BackupReport::point).orElse(last.restored()));
   }
 
   /**
@@ -129,7 +131,9 @@ public final class StatusReport {
         s.storageCapacity(),
         s.certificatesExpireAt(),
         s.clusterFormat(),
-        s.migration());
+        s.migration(),
+        s.backup(),
+        s.restored());
   }
 
   /** The capacity of the largest volume. The size in the spec cannot be reduced below it. */

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.kelvin.operator.FakeApiServer;
 import dev.kelvin.operator.FakeApiServer.Asked;
 import dev.kelvin.operator.act.Actor;
+import dev.kelvin.operator.act.BackupRequests;
 import dev.kelvin.operator.act.Objects;
 import dev.kelvin.operator.act.Upkeep;
 import dev.kelvin.operator.admin.AdminClient;
@@ -59,6 +60,7 @@ class RoundsTest {
             children,
             upgrades,
             new Upkeep(api.client(), children),
+            new BackupRequests(api.client()),
             new Actor(new Objects(api.client(), children), admin, reporter),
             reporter,
             new Faults("", Path.of("none"), p -> {}),
@@ -438,5 +440,16 @@ class RoundsTest {
     cluster(", deletionTimestamp: \"2026-01-01T11:00:00Z\"}");
     assertEquals(Optional.empty(), rounds.run("shop", "demo", List.of(), course));
     assertEquals(List.of(), api.writes);
+  }
+
+  @Test
+  void aClusterIsManagedWithTheRightsOfAnEarlierReleaseAndItsBackupIsMeasured() {
+    api.refuse("GET /apis/apps/v1/namespaces/shop/deployments", 403);
+    cluster(
+        "}\nspec: {backup: {target: {claimName: b}}}\nstatus: {backup: {healthy: true, restorableTo: {revision: 5, time: '2026-01-01T11:59:00Z'}}}");
+    rounds.run("shop", "demo", List.of(), course);
+    assertEquals(1, writes("PATCH " + SET).size());
+    assertEquals(0, metrics.get("kelvin.cluster.backup.healthy").gauge().value());
+    assertEquals(60, metrics.get("kelvin.cluster.backup.lag.seconds").gauge().value());
   }
 }

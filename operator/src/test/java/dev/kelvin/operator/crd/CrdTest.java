@@ -25,10 +25,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The schema that is generated from the model, and the copy of it that people apply. */
 class CrdTest {
   private static final String FILE = "kvclusters.kelvin.dev-v1.yml";
+  private static final String BACKUP_FILE = "kvbackups.kelvin.dev-v1.yml";
   private static final Path GENERATED = Path.of("target/crds");
 
   /** Types of Kubernetes' own, described by {@code kubectl explain pod} and not here. */
@@ -64,10 +67,12 @@ class CrdTest {
             new CRDPostProcessor() {
               @Override
               public HasMetadata process(HasMetadata crd, String version) {
-                return complete(order(crd));
+                return FILE.startsWith(crd.getMetadata().getName())
+                    ? complete(order(crd, KvCluster.class))
+                    : completeBackup(order(crd, KvBackup.class));
               }
             })
-        .customResourceClasses(KvCluster.class)
+        .customResourceClasses(KvCluster.class, KvBackup.class)
         .generate();
     crd =
         Serialization.unmarshal(
@@ -75,9 +80,8 @@ class CrdTest {
   }
 
   /** The generator sorts columns by their names. */
-  private static HasMetadata order(HasMetadata crd) {
-    var annotated =
-        Arrays.asList(KvCluster.class.getAnnotationsByType(AdditionalPrinterColumn.class));
+  private static HasMetadata order(HasMetadata crd, Class<?> type) {
+    var annotated = Arrays.asList(type.getAnnotationsByType(AdditionalPrinterColumn.class));
     var names = annotated.stream().map(AdditionalPrinterColumn::name).toList();
     ((CustomResourceDefinition) crd)
         .getSpec()
@@ -116,18 +120,44 @@ class CrdTest {
     return status.put("observedGeneration", -1);
   }
 
+  /** No round sees a KvBackup that names the wrong cluster, so its first status has to tell. */
+  private static HasMetadata completeBackup(HasMetadata crd) {
+    var schema =
+        ((CustomResourceDefinition) crd)
+            .getSpec()
+            .getVersions()
+            .getFirst()
+            .getSchema()
+            .getOpenAPIV3Schema();
+    schema.setDescription(said(KvBackup.class));
+    schema.setRequired(List.of("spec"));
+    schema.getProperties().get("spec").setDescription(said(KvBackup.Spec.class));
+    var status = schema.getProperties().get("status");
+    status.setDescription(said(KvBackup.Status.class));
+    status.setDefault(
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("phase", "Pending")
+            .put(
+                "message",
+                "waits for its turn; the KvCluster must run, have spec.backup, and not be paused"));
+    KubernetesTypes.demand(schema, KvBackup.class);
+    return crd;
+  }
+
   private static String said(Class<?> type) {
     return type.getAnnotation(JsonClassDescription.class).value();
   }
 
-  @Test
-  void theCommittedFileIsCurrent() throws IOException {
-    var committed = Path.of("..", "crds", FILE);
+  @ParameterizedTest
+  @ValueSource(strings = {FILE, BACKUP_FILE})
+  void theCommittedFileIsCurrent(String file) throws IOException {
+    var committed = Path.of("..", "crds", file);
     assertTrue(
         Files.exists(committed)
-            && Files.readString(committed).equals(Files.readString(GENERATED.resolve(FILE))),
+            && Files.readString(committed).equals(Files.readString(GENERATED.resolve(file))),
         "crds/%s is not what the model says: cp operator/target/crds/%s crds/"
-            .formatted(FILE, FILE));
+            .formatted(file, file));
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.kelvin.operator.decide;
 
 import dev.kelvin.operator.facts.Answer;
 import dev.kelvin.operator.facts.Auth;
+import dev.kelvin.operator.facts.Backups;
 import dev.kelvin.operator.facts.Claim;
 import dev.kelvin.operator.facts.Facts;
 import dev.kelvin.operator.facts.Founding;
@@ -112,6 +113,7 @@ final class Given {
   int format = 2;
   int clusterFormat = 1;
   int wantedFormat;
+  Backups backups = Backups.NONE;
   Migration.Phase phase = Migration.Phase.NONE;
   Optional<Migration> migration = Optional.empty();
   final Map<Task, TaskRun> runs = new EnumMap<>(Task.class);
@@ -270,7 +272,7 @@ final class Given {
         tls,
         auth,
         FRESH,
-        new Tasks(runs, missing, migration));
+        new Tasks(runs, missing, migration, backups));
   }
 
   private Pod pod(APod p) {

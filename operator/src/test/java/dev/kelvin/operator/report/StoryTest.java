@@ -115,7 +115,7 @@ class StoryTest {
     var unreported =
         new KvClusterStatus(
             1L, null, 3, 3, "", null, null, null, null, null, null, null, null, null, null, null,
-            null);
+            null, null, null);
     assertTrue(Story.of(unreported, alarm).isPresent());
     var ill = new Condition(Type.DEGRADED, true, "MembersUnhealthy", "not healthy: demo-0");
     assertEquals(Optional.empty(), Story.of(null, ill));
@@ -124,7 +124,8 @@ class StoryTest {
   private static KvClusterStatus status(String reason) {
     var all = List.of(new ConditionBuilder().withType("Degraded").withReason(reason).build());
     return new KvClusterStatus(
-        1L, all, 3, 3, "", null, null, null, null, null, null, null, null, null, null, null, null);
+        1L, all, 3, 3, "", null, null, null, null, null, null, null, null, null, null, null, null,
+        null, null);
   }
 
   @Test

@@ -1,0 +1,152 @@
+package dev.kelvin.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A cluster with TLS and users comes back from a real S3 server after its namespace was deleted
+ * under load.
+ */
+class BackupIT {
+  @RegisterExtension static final Scenario SCENARIO = new Scenario();
+  @RegisterExtension static final Scenario OUTSIDE = new Scenario(Kubernetes::get, "-outside");
+
+  private static final Cluster DEMO = new Cluster(SCENARIO, "demo");
+  private static final String APP = "app:secret";
+  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final int MAX_LOSS_SECONDS = 5;
+
+  @TempDir Path dir;
+
+  @Test
+  void oneManifestAndTheSecretOfTheBucketBringTheClusterBack() throws IOException {
+    Kubernetes.get().withOperator();
+    var server = new ServerPod(OUTSIDE, "versitygw", 7070);
+    var target =
+        "{url: 's3://backups/demo', endpoint: 'http://%s:7070', region: us-east-1, secretName: bucket}"
+            .formatted(server.address());
+    var spec =
+        "{replicas: %d, tls: {}, auth: {}, resources: {requests: {cpu: 100m}}, pod: {terminationGracePeriodSeconds: 10}, backup: {target: %s, schedule: '0 3 * * *', timeZone: Europe/Berlin, retention: 30d}%s}";
+    credentials(SCENARIO, "wrong");
+    credentials(OUTSIDE, "right-secret");
+    DEMO.apply(spec.formatted(3, target, ""));
+    server.start("--access test --secret right-secret --port :7070 --quiet posix /data", "bucket");
+    mistakesAreNamed();
+
+    var root = "root:" + DEMO.rootPassword();
+    run(root, "user add " + APP);
+    run(root, "user grant-role app root");
+    run(APP, "put price 10");
+    aSnapshotIsTakenOnRequest();
+    run(APP, "put price 20");
+    var moment = awaitBackupOf(3);
+    run(APP, "del price");
+    DEMO.awaitField("backup.lastTest.restored", "true");
+    var past = new Cluster(OUTSIDE, "past");
+    long lastWriteSeconds = deleteNamespaceUnderLoad();
+    past.apply(
+        "{replicas: 1, storage: {ephemeral: Disk}, resources: {requests: {cpu: 100m}}, bootstrap: {fromBackup: {target: %s, at: '%s'}}}"
+            .formatted(target, moment));
+
+    credentials(SCENARIO, "wrong");
+    DEMO.apply(spec.formatted(1, target, ", bootstrap: {fromBackup: {}}"));
+    DEMO.awaitSaid("Degraded", "RestoreFails", "WrongCredentials");
+    credentials(SCENARIO, "right-secret");
+    DEMO.awaitSettled(1);
+    long lostSeconds = lastWriteSeconds - Long.parseLong(run(APP, "get clock --print-value-only"));
+    System.out.printf(
+        "restored revision %s, lost %d s of writes%n",
+        DEMO.field("restored.revision"), lostSeconds);
+    assertTrue(lostSeconds <= MAX_LOSS_SECONDS, lostSeconds + " s are lost");
+    assertEquals("0", run("root:" + DEMO.rootPassword(), "get --prefix price --count-only"));
+    assertTrue(
+        DEMO.kelvin(APP, "get clock --rev " + DEMO.field("restored.revision"))
+            .output()
+            .contains("compacted"));
+    assertTrue(
+        Long.parseLong(DEMO.field("backup.restorableTo.revision")) > 1_000_000_000,
+        "the backup goes on");
+
+    past.awaitSettled(1);
+    assertEquals("20", past.kelvin(APP, "get price --print-value-only").output().strip());
+  }
+
+  private static void credentials(Scenario scenario, String secret) {
+    scenario.secret(
+        "bucket",
+        "{AWS_ACCESS_KEY_ID: test, AWS_SECRET_ACCESS_KEY: %s, AWS_EC2_METADATA_DISABLED: 'true'}"
+            .formatted(secret));
+  }
+
+  private static void mistakesAreNamed() {
+    OUTSIDE.kubectl("exec versitygw -- mkdir /data/backups");
+    DEMO.awaitSaid("Degraded", "BackupFails", "WrongCredentials");
+    OUTSIDE.kubectl("exec versitygw -- rmdir /data/backups");
+    credentials(SCENARIO, "right-secret");
+    DEMO.awaitSaid("Degraded", "BackupFails", "BucketMissing");
+    OUTSIDE.kubectl("exec versitygw -- mkdir /data/backups");
+    DEMO.awaitSettled(3);
+  }
+
+  private static void aSnapshotIsTakenOnRequest() {
+    SCENARIO.kubectl(
+        """
+        apply -f - <<'END'
+        apiVersion: kelvin.dev/v1alpha1
+        kind: KvBackup
+        metadata: {name: now}
+        spec: {clusterName: demo}
+        END
+        """);
+    Await.until(
+        "the first snapshot and this one are shown",
+        PATIENCE,
+        () -> SCENARIO.kubectl("get kvbackups"),
+        table ->
+            table.matches(
+                "(?s).*demo-\\S+ +demo +Completed +\\S+ +1 .*now +demo +Completed +\\S+ +2 .*"));
+  }
+
+  /** Returns the time of the last write that was acknowledged, which is also its value. */
+  private long deleteNamespaceUnderLoad() throws IOException {
+    var log = dir.resolve("acknowledged");
+    var loop =
+        "while now=$(date +%s); do kelvin put clock $now --user "
+            + APP
+            + " >/dev/null 2>&1 && echo $now; done";
+    try (var _ =
+        Kubernetes.get()
+            .shell()
+            .start(
+                "kubectl -n %s exec demo-0 -- sh -c '%s' > %s"
+                    .formatted(SCENARIO.namespace(), loop, log))) {
+      awaitBackupOf(10);
+      SCENARIO.renewNamespace();
+    }
+    return Long.parseLong(Files.readAllLines(log).getLast());
+  }
+
+  /** Returns the end of the window. */
+  private static String awaitBackupOf(long revision) {
+    Await.until(
+        "revision %d is backed up".formatted(revision),
+        PATIENCE,
+        () -> Long.parseLong(DEMO.field("backup.restorableTo.revision")),
+        reached -> reached >= revision);
+    return DEMO.field("backup.restorableTo.time");
+  }
+
+  private static String run(String user, String command) {
+    var said = DEMO.kelvin(user, command);
+    assertEquals(0, said.exit(), said::output);
+    return said.output().strip();
+  }
+}

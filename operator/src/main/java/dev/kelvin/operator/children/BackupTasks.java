@@ -1,0 +1,111 @@
+package dev.kelvin.operator.children;
+
+import dev.kelvin.operator.crd.Backup;
+import dev.kelvin.operator.crd.BackupTarget;
+import dev.kelvin.operator.crd.FromBackup;
+import dev.kelvin.operator.crd.KvBackup;
+import dev.kelvin.operator.facts.Task;
+import io.fabric8.kubernetes.api.model.PodAffinityBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import java.util.ArrayList;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** Builds what runs {@code kelvin backup}. */
+@NullMarked
+public final class BackupTasks {
+  private static final String DIRECTORY = "/var/lib/kelvin-backup";
+  private static final String IDENTITY = "identity";
+
+  /** Kubernetes copies this file into the status of the pod. */
+  private static final String RESULT = "/dev/termination-log";
+
+  /** More than the old cluster can have written after its last backup. */
+  private static final long SKIPPED_REVISIONS = 1_000_000_000;
+
+  private BackupTasks() {}
+
+  public static TaskObject writer(TaskBuilder builder, Backup backup) {
+    return builder.deployment(
+        Task.BACKUP,
+        writing("run", backup)
+            .option("schedule", backup.schedule())
+            .option("time-zone", backup.timeZone())
+            .option("retention", backup.retention())
+            .option("continuous", backup.continuous())
+            .option("test-schedule", backup.testSchedule())
+            .file(IDENTITY, backup.identitySecretName(), IDENTITY)
+            .option("listen", "0.0.0.0:" + Names.HTTP_PORT)
+            // When the namespace is deleted, the nodes take writes for that long.
+            .stopAfter(Workload.FAREWELL_SECONDS));
+  }
+
+  /** The Job that takes the snapshot of a KvBackup, and ends with it. */
+  public static Job save(TaskBuilder builder, Backup backup, KvBackup request) {
+    var job =
+        (Job)
+            builder
+                .job(
+                    "kvbackup-" + request.getMetadata().getUid(),
+                    "save",
+                    writing("save", backup).option("result-file", RESULT),
+                    TaskBuilder.OnFailure.STOP)
+                .object();
+    job.getMetadata().setOwnerReferences(new ArrayList<>());
+    job.addOwnerReference(request);
+    if (backup.target().claimName() != null) {
+      // Most volumes can be mounted on only one machine at a time.
+      job.getSpec()
+          .getTemplate()
+          .getSpec()
+          .getAffinity()
+          .setPodAffinity(
+              new PodAffinityBuilder()
+                  .addNewRequiredDuringSchedulingIgnoredDuringExecution()
+                  .withTopologyKey("kubernetes.io/hostname")
+                  .withNewLabelSelector()
+                  .withMatchLabels(builder.labels(Task.BACKUP.word()))
+                  .endLabelSelector()
+                  .endRequiredDuringSchedulingIgnoredDuringExecution()
+                  .build());
+    }
+    return job;
+  }
+
+  static TaskCommand restore(FromBackup from) {
+    return command("restore", Objects.requireNonNull(from.target()))
+        .option("at", from.at())
+        .option("timeline", from.timeline())
+        .file(IDENTITY, from.identitySecretName(), IDENTITY)
+        .option("bump-revision", SKIPPED_REVISIONS)
+        .emptyDirectory(Names.SNAPSHOT, Names.SNAPSHOT_PATH)
+        .option("output", Names.RESTORED_PATH)
+        .option("result-file", RESULT);
+  }
+
+  /** Which Secret a restore lacks, in words. */
+  public static Optional<String> missing(TaskBuilder builder, FromBackup from) {
+    return builder.missing(restore(from));
+  }
+
+  private static TaskCommand writing(String verb, Backup backup) {
+    var recipients = backup.recipients();
+    return command(verb, backup.target())
+        .option("recipient", recipients == null ? null : String.join(",", recipients));
+  }
+
+  private static TaskCommand command(String verb, BackupTarget target) {
+    var claim = target.claimName();
+    if (claim != null) {
+      return new TaskCommand("backup", verb, "file://" + DIRECTORY)
+          .claim("kelvin-backup", claim, DIRECTORY);
+    }
+    return new TaskCommand("backup", verb, Objects.requireNonNull(target.url()))
+        .option("s3-endpoint", target.endpoint())
+        .option("s3-region", target.region())
+        .option("s3-path-style", target.pathStyle())
+        .file("s3-cacert", target.caSecretName(), "ca.crt")
+        .variables(target.secretName(), "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY");
+  }
+}

@@ -1,0 +1,56 @@
+package dev.kelvin.operator.report;
+
+import dev.kelvin.operator.crd.BackupStatus;
+import dev.kelvin.operator.decide.BackingUp;
+import dev.kelvin.operator.facts.Tasks;
+import dev.kelvin.operator.facts.WriterStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds {@code status.backup}. While the writer is away, the last window stays and the lag grows.
+ */
+@NullMarked
+final class BackupReport {
+  private BackupReport() {}
+
+  static @Nullable BackupStatus of(Tasks tasks, @Nullable BackupStatus before, Instant now) {
+    if (!tasks.backups().wanted()) {
+      return null;
+    }
+    var writer = tasks.backups().writer();
+    var last = Optional.ofNullable(before);
+    var window = writer.map(WriterStatus::window);
+    var to = window.map(span -> point(span.to())).or(() -> last.map(BackupStatus::restorableTo));
+    return new BackupStatus(
+        BackingUp.isHealthy(tasks),
+        writer.map(WriterStatus::continuous).orElse(null),
+        // Without a window, the writer counts from its own start.
+        writer
+            .filter(_ -> window.isPresent())
+            .map(WriterStatus::lagSeconds)
+            .map(seconds -> Math.round(seconds))
+            .or(() -> to.map(end -> Duration.between(Instant.parse(end.time()), now).toSeconds()))
+            .orElse(null),
+        window
+            .map(span -> point(span.from()))
+            .or(() -> last.map(BackupStatus::restorableFrom))
+            .orElse(null),
+        to.orElse(null),
+        writer.map(WriterStatus::gaps).map(List::size).orElse(null),
+        writer.map(WriterStatus::nextSnapshot).orElse(null),
+        writer
+            .map(WriterStatus::lastTest)
+            .map(test -> new BackupStatus.TestRestore(test.time(), test.ok(), test.restored()))
+            .or(() -> last.map(BackupStatus::lastTest))
+            .orElse(null));
+  }
+
+  static BackupStatus.Point point(WriterStatus.Point point) {
+    return new BackupStatus.Point(point.revision(), point.time());
+  }
+}
