@@ -399,8 +399,10 @@ spec:
                         type: string
                     type: object
                   fromEtcd:
-                    description: A running etcd. The new cluster copies it, follows
-                      it with the same revisions, and takes no writes before the cutover.
+                    description: A running etcd. The new cluster copies it and follows
+                      it with the same revisions. It refuses writes from the phase
+                      Following to the cutover. An earlier write makes the migration
+                      fail.
                     properties:
                       abandon:
                         description: Set it to true to give the migration up. etcd
@@ -414,7 +416,9 @@ spec:
                         minimum: 1.0
                         type: integer
                       endpoints:
-                        description: Client URLs of etcd, for example https://etcd.shop.svc:2379.
+                        description: Client URLs of etcd, for example https://etcd-0.etcd-headless.shop.svc:2379.
+                          They must work while etcd is not ready, because the cutover
+                          makes its probes fail.
                         items:
                           pattern: ^https?://[^,/@ ]+:[0-9]+$
                           type: string
@@ -2262,6 +2266,9 @@ spec:
                 meant
               rule: has(self.backup) || !self.?bootstrap.fromBackup.hasValue() ||
                 has(self.bootstrap.fromBackup.target)
+            - message: 'an etcd with TLS needs tls: {} or auth: {} in this spec, or
+                everybody could read its keys here'
+              rule: has(self.auth) || has(self.tls) || !self.?bootstrap.fromEtcd.tlsSecretName.hasValue()
           status:
             default:
               conditions: []
@@ -2439,7 +2446,8 @@ spec:
                       last one that it has heard of from etcd.
                     type: integer
                   phase:
-                    description: Starting, Following, CuttingOver, Done or Abandoned.
+                    description: Starting, Following, CuttingOver, Done, Abandoned,
+                      or Stopped if fromEtcd was removed too early.
                     type: string
                 type: object
               observedGeneration:
@@ -2560,10 +2568,10 @@ spec:
             it, and set it when the cluster follows'
           rule: self.?status.observedGeneration.orValue(-1) >= 0 || !self.spec.?bootstrap.fromEtcd.cutover.hasValue()
         - fieldPath: .spec.bootstrap.fromEtcd.abandon
-          message: 'the cutover is done, so the migration cannot be abandoned: a snapshot
-            is the way back to etcd'
+          message: 'the migration cannot be abandoned during a cutover or after its
+            success: then a snapshot is the way back to etcd'
           rule: '!self.spec.?bootstrap.fromEtcd.abandon.orValue(false) || oldSelf.spec.?bootstrap.fromEtcd.abandon.orValue(false)
-            || self.?status.migration.phase.orValue('''') != ''Done'''
+            || !(self.?status.migration.phase.orValue('''') in [''CuttingOver'', ''Done''])'
     served: true
     storage: true
     subresources:

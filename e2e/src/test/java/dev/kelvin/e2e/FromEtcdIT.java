@@ -117,6 +117,7 @@ class FromEtcdIT {
     var spec = "{bootstrap: {fromEtcd: {endpoints: ['http://127.0.0.1:2379'], %s}}}";
     assertRefused(
         "create the KvCluster without it", () -> cluster.apply(spec.formatted("cutover: 1")));
+    assertRefused("needs tls", () -> cluster.apply(spec.formatted("tlsSecretName: etcd")));
     assertRefused("needs auth", () -> cluster.apply(spec.formatted("userSecretName: etcd")));
   }
 

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -31,10 +32,9 @@ import org.jspecify.annotations.NullMarked;
 public record TaskBuilder(
     KvCluster cluster, String image, boolean tls, Function<String, Optional<Secret>> secrets) {
   /**
-   * Annotation of a pod: the versions of its Secrets. A process reads its variables only when it
-   * starts.
+   * Annotation of a pod: digests of its Secrets. A process reads its variables only when it starts.
    */
-  private static final String SECRET_VERSIONS = "kelvin.dev/secret-versions";
+  private static final String SECRET_DIGESTS = "kelvin.dev/secrets";
 
   /** What follows when the command of a Job fails. */
   enum OnFailure {
@@ -126,16 +126,19 @@ public record TaskBuilder(
   private PodTemplateSpec template(String component, TaskCommand command, String restartPolicy) {
     var effective = Effective.of(cluster);
     connect(command, effective);
-    var versions =
+    var digests =
         command.secrets().keySet().stream()
             .flatMap(name -> secrets.apply(name).stream())
-            .map(secret -> secret.getMetadata().getResourceVersion())
+
+            // With the UID in it, those who can read only the pod cannot try out passwords.
+            .map(
+                secret -> Children.digest(List.of(secret.getMetadata().getUid(), secret.getData())))
             .collect(Collectors.joining(","));
     var affinity = effective.pod().affinity();
     return new PodTemplateSpec(
         Workload.podMeta(effective)
             .addToLabels(labels(component))
-            .addToAnnotations(SECRET_VERSIONS, versions)
+            .addToAnnotations(SECRET_DIGESTS, digests)
             .build(),
         Workload.anyPod(names(), effective)
             .withRestartPolicy(restartPolicy)

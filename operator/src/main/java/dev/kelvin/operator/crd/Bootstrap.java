@@ -20,7 +20,7 @@ public record Bootstrap(
             "A snapshot of Kelvin or etcd, saved with etcdctl snapshot save. The new cluster starts with its data.")
         FromSnapshot fromSnapshot,
     @JsonPropertyDescription(
-            "A running etcd. The new cluster copies it, follows it with the same revisions, and takes no writes before the cutover.")
+            "A running etcd. The new cluster copies it and follows it with the same revisions. It refuses writes from the phase Following to the cutover. An earlier write makes the migration fail.")
         FromEtcd fromEtcd,
     @JsonPropertyDescription(
             "Backups to restore. An empty object means the newest state in spec.backup.target. The new cluster skips revisions, so that watches of the old one start again.")

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
     value = "self.?abandon.orValue(false) || !oldSelf.?abandon.orValue(false)",
     message = "fromEtcd.abandon is final: to migrate again, create another KvCluster")
 public record FromEtcd(
-    @JsonPropertyDescription("Client URLs of etcd, for example https://etcd.shop.svc:2379.")
+    @JsonPropertyDescription(
+            "Client URLs of etcd, for example https://etcd-0.etcd-headless.shop.svc:2379. They must work while etcd is not ready, because the cutover makes its probes fail.")
         @Required
         @Size(min = 1, max = 16)
         List<@Pattern("^https?://[^,/@ ]+:[0-9]+$") String> endpoints,

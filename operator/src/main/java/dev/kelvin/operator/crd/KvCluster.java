@@ -100,9 +100,9 @@ import java.util.stream.Collectors;
     fieldPath = ".spec.bootstrap.fromEtcd.cutover")
 @ValidationRule(
     value =
-        "!self.spec.?bootstrap.fromEtcd.abandon.orValue(false) || oldSelf.spec.?bootstrap.fromEtcd.abandon.orValue(false) || self.?status.migration.phase.orValue('') != 'Done'",
+        "!self.spec.?bootstrap.fromEtcd.abandon.orValue(false) || oldSelf.spec.?bootstrap.fromEtcd.abandon.orValue(false) || !(self.?status.migration.phase.orValue('') in ['CuttingOver', 'Done'])",
     message =
-        "the cutover is done, so the migration cannot be abandoned: a snapshot is the way back to etcd",
+        "the migration cannot be abandoned during a cutover or after its success: then a snapshot is the way back to etcd",
     fieldPath = ".spec.bootstrap.fromEtcd.abandon")
 public class KvCluster extends CustomResource<KvClusterSpec, KvClusterStatus>
     implements Namespaced {

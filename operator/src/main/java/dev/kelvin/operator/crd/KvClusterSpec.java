@@ -43,6 +43,10 @@ import io.fabric8.kubernetes.model.annotation.SpecReplicas;
     value =
         "has(self.backup) || !self.?bootstrap.fromBackup.hasValue() || has(self.bootstrap.fromBackup.target)",
     message = "bootstrap.fromBackup needs a target, unless backup.target is meant")
+@ValidationRule(
+    value = "has(self.auth) || has(self.tls) || !self.?bootstrap.fromEtcd.tlsSecretName.hasValue()",
+    message =
+        "an etcd with TLS needs tls: {} or auth: {} in this spec, or everybody could read its keys here")
 public record KvClusterSpec(
     @JsonPropertyDescription(
             "Number of members: 1, 3, 5 or 7. A cluster of 3 tolerates the loss of one member, a cluster of 5 of two, and a cluster of 7 of three. You can change the number at any time, also with kubectl scale.")

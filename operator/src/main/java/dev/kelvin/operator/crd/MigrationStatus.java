@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record MigrationStatus(
-    @JsonPropertyDescription("Starting, Following, CuttingOver, Done or Abandoned.") String phase,
+    @JsonPropertyDescription(
+            "Starting, Following, CuttingOver, Done, Abandoned, or Stopped if fromEtcd was removed too early.")
+        String phase,
     @JsonPropertyDescription(
             "Number of revisions that the cluster is behind the last one that it has heard of from etcd.")
         @Nullable Long lagRevisions,

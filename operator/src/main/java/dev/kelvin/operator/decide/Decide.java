@@ -27,6 +27,7 @@ import java.util.Optional;
  *   <li>{@link BackingUp}: starts and deletes the writer of backups.
  *   <li>{@link Repair}: removes a damaged member, and has its data set aside.
  *   <li>{@link Membership}: makes every pod below the goal a voter.
+ *   <li>{@link Migrating#CUTTING_OVER}: waits while a cutover runs.
  *   <li>{@link Shrinking}: removes the members above the goal.
  *   <li>{@link LeftClaims}: deletes the volume claims of removed members if the spec asks for it.
  *   <li>{@link Volumes}: changes the size of the volumes.
@@ -62,6 +63,7 @@ public final class Decide {
           new BackingUp(),
           new Repair(),
           new Membership(),
+          Migrating.CUTTING_OVER,
           new Shrinking(),
           new LeftClaims(),
           whileInFlight(Kind.RESIZE, new Volumes()),

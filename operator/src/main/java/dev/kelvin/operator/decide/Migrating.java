@@ -20,6 +20,16 @@ final class Migrating implements Concern {
   static final String CUTOVER_FAILED = "CutoverFailed";
   static final String STOPPED = "MigrationStopped";
 
+  /** No member is taken away while etcd is fenced. */
+  static final Concern CUTTING_OVER =
+      view ->
+          view.facts().tasks().is(Task.CUTOVER, State.RUNNING)
+              ? View.wait("Migrating", "waiting for the cutover to end")
+              : Optional.empty();
+
+  private static final String FENCE =
+      "; an interrupted cutover can have left etcd fenced (etcdctl alarm list, etcdctl alarm disarm)";
+
   /** Waits until the cluster takes writes. */
   static final Concern UNFINISHED = Migrating::unfinished;
 
@@ -41,7 +51,10 @@ final class Migrating implements Concern {
   }
 
   private static Optional<Step> cutOver(View view, Migration migration) {
-    if (migration.cutover() == 0) {
+    boolean late =
+        !migration.cutoverFailure().isEmpty()
+            && view.facts().tasks().is(Task.CUTOVER, State.WAITING);
+    if (migration.cutover() == 0 || late) {
       return TaskSteps.delete(view, Task.CUTOVER);
     }
     return migration.cutover() > migration.begunCutover()
@@ -51,19 +64,21 @@ final class Migrating implements Concern {
         : Optional.empty();
   }
 
-  /**
-   * A Job that has done its work is not repeated, because etcd's next fence is that of another
-   * migration.
-   */
   private static Optional<Step> abandon(View view) {
-    boolean unfinished =
-        view.facts()
-            .tasks()
-            .run(Task.ABANDON)
-            .map(run -> run.state() != State.SUCCEEDED)
-            .orElse(phase(view) == Phase.FOLLOWING);
     return TaskSteps.delete(view, Task.CUTOVER)
-        .or(() -> unfinished ? TaskSteps.keep(view, Task.ABANDON, true) : Optional.empty());
+        .or(
+            () ->
+                view.facts().tasks().is(Task.ABANDON, State.SUCCEEDED)
+                    ? Optional.empty()
+                    : TaskSteps.keep(view, Task.ABANDON, isAbandoning(view)));
+  }
+
+  /** The phase changes before the fences are lifted, so only the Job knows that all is done. */
+  private static boolean isAbandoning(View view) {
+    var tasks = view.facts().tasks();
+    return tasks.migration().filter(Migration::abandon).isPresent()
+        && (phase(view) == Phase.FOLLOWING || phase(view) == Phase.ABANDONED)
+        && !tasks.is(Task.ABANDON, State.SUCCEEDED);
   }
 
   private static Phase phase(View view) {
@@ -90,7 +105,7 @@ final class Migrating implements Concern {
       return "waiting for the first data from etcd";
     }
     return migration.cutover() > 0
-        ? "waiting for the cutover to end"
+        ? "waiting for the cutover to begin"
         : "the cluster follows etcd, and takes no writes until you set spec.bootstrap.fromEtcd.cutover to "
             + (migration.begunCutover() + 1L);
   }
@@ -102,15 +117,14 @@ final class Migrating implements Concern {
       return Optional.empty();
     }
     if (phase == Phase.ABANDONED || tasks.migration().filter(Migration::abandon).isPresent()) {
-      boolean busy =
-          phase == Phase.FOLLOWING
-              || tasks.run(Task.ABANDON).filter(run -> run.state() != State.SUCCEEDED).isPresent();
-      return busy
+      boolean unfenced = phase == Phase.NONE || tasks.is(Task.ABANDON, State.SUCCEEDED);
+      return isAbandoning(view)
           ? failure(tasks, Task.ABANDON)
           : Optional.of(
               new Trouble(
                   STOPPED,
-                  "the migration was abandoned: delete the KvCluster and its volume claims"));
+                  "the migration was abandoned: delete the KvCluster and its volume claims"
+                      + (unfenced ? "" : FENCE)));
     }
     if (tasks.migration().isEmpty()) {
       return phase == Phase.NONE
@@ -118,7 +132,8 @@ final class Migrating implements Concern {
           : Optional.of(
               new Trouble(
                   STOPPED,
-                  "the cluster takes no writes before a cutover: put spec.bootstrap.fromEtcd back"));
+                  "the cluster takes no writes before a cutover: put spec.bootstrap.fromEtcd back"
+                      + FENCE));
     }
     var migration = tasks.migration().get();
     if (migration.cutover() == 0 || migration.cutover() > migration.begunCutover()) {
@@ -129,11 +144,26 @@ final class Migrating implements Concern {
         : Optional.of(
             new Trouble(
                 CUTOVER_FAILED,
-                "cutover %d has failed: %s; to try again, set spec.bootstrap.fromEtcd.cutover to %d. If its pod was killed, etcd can refuse writes until then, or until you set abandon"
+                "cutover %d has failed: %s; to try again, set spec.bootstrap.fromEtcd.cutover to %d. If its pod was killed, etcd can refuse writes until then, or until you set abandon%s"
                     .formatted(
                         migration.begunCutover(),
                         migration.cutoverFailure(),
-                        migration.begunCutover() + 1L)));
+                        migration.begunCutover() + 1L,
+                        failure(tasks, Task.FOLLOW)
+                            .map(also -> "; " + also.message())
+                            .orElse(""))));
+  }
+
+  static Optional<Trouble> risk(View view) {
+    return view.facts()
+        .tasks()
+        .migration()
+        .filter(migration -> migration.abandon() && phase(view) == Phase.DONE)
+        .map(
+            _ ->
+                new Trouble(
+                    "AbandonedTooLate",
+                    "the cutover was done before it could be abandoned: etcd stays fenced, and this cluster takes the writes"));
   }
 
   private static Optional<Trouble> failure(Tasks tasks, Task task) {

@@ -34,6 +34,7 @@ final class Risks {
     BackingUp.gap(view).ifPresent(risks::add);
     BackingUp.snapshotsOnly(view).ifPresent(risks::add);
     FormatSwitch.risk(view).ifPresent(risks::add);
+    Migrating.risk(view).ifPresent(risks::add);
     UnusedSnapshot.trouble(view).ifPresent(risks::add);
     return risks.isEmpty()
         ? new Condition(Condition.Type.AT_RISK, false, "NoRisk", "no risk is known")

@@ -27,6 +27,7 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.net.HttpURLConnection;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -45,6 +46,9 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class TaskObserver {
+  /** A cutover that starts later would stop etcd when nobody expects it. */
+  private static final Duration CUTOVER_START = Duration.ofMinutes(5);
+
   private final KubernetesClient client;
 
   TaskObserver(KubernetesClient client) {
@@ -91,7 +95,8 @@ final class TaskObserver {
             .fromEtcd()
             .map(
                 from ->
-                    migration(cluster, from, present.get(Task.CUTOVER), runs.get(Task.CUTOVER)));
+                    migration(
+                        cluster, from, present.get(Task.CUTOVER), runs.get(Task.CUTOVER), now));
     var writer =
         Optional.ofNullable(present.get(Task.BACKUP)).map(object -> TaskPod.of(object, pods));
     var backups = memory.backups().look(builder, writer, nodes, now);
@@ -172,13 +177,20 @@ final class TaskObserver {
    * lost.
    */
   private static Migration migration(
-      KvCluster cluster, FromEtcd from, @Nullable HasMetadata job, @Nullable TaskRun run) {
+      KvCluster cluster,
+      FromEtcd from,
+      @Nullable HasMetadata job,
+      @Nullable TaskRun run,
+      Instant now) {
     boolean abandon = Objects.requireNonNullElse(from.abandon(), false);
     int wanted = Objects.requireNonNullElse(from.cutover(), 0);
     if (job != null && run != null) {
       int begun = annotation(job, Names.CUTOVER).map(Ints::tryParse).orElse(wanted);
-      return new Migration(
-          abandon, wanted, begun, run.state() == TaskRun.State.FAILED ? run.trouble() : "");
+      boolean late =
+          Instant.parse(job.getMetadata().getCreationTimestamp()).plus(CUTOVER_START).isBefore(now);
+      boolean failed =
+          run.state() == TaskRun.State.FAILED || (late && run.state() == TaskRun.State.WAITING);
+      return new Migration(abandon, wanted, begun, failed ? run.trouble() : "");
     }
     var recorded = Optional.ofNullable(cluster.getStatus()).map(KvClusterStatus::migration);
     int begun = recorded.map(MigrationStatus::cutover).orElse(0);

@@ -24,7 +24,11 @@ final class MigrationReport {
   static @Nullable MigrationStatus of(
       Tasks tasks, Optional<Migration.Progress> progress, @Nullable MigrationStatus before) {
     if (tasks.migration().isEmpty()) {
-      return null;
+      // The number of the last cutover stays, in case the field comes back.
+      boolean open = progress.map(known -> known.phase() == Migration.Phase.FOLLOWING).orElse(true);
+      return before == null || !open
+          ? null
+          : new MigrationStatus("Stopped", null, before.cutover(), before.cutoverFailure());
     }
     var migration = tasks.migration().get();
     var phase =
@@ -47,7 +51,7 @@ final class MigrationReport {
             .filter(
                 known ->
                     known.phase() == Migration.Phase.FOLLOWING
-                        && tasks.trouble(Task.FOLLOW).isEmpty())
+                        && tasks.is(Task.FOLLOW, TaskRun.State.RUNNING))
             .map(Migration.Progress::lagRevisions)
             .orElse(null),
         migration.begunCutover() == 0 ? null : migration.begunCutover(),

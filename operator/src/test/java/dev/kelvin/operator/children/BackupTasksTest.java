@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Test;
 class BackupTasksTest {
   private static TaskObject writer(String spec) {
     var cluster = Built.cluster(spec);
-    var secret =
-        new SecretBuilder().withNewMetadata().withResourceVersion("1").endMetadata().build();
+    var secret = new SecretBuilder().withNewMetadata().withUid("1").endMetadata().build();
     return BackupTasks.writer(
         new TaskBuilder(cluster, "kelvin", true, _ -> Optional.of(secret)),
         cluster.getSpec().backup());

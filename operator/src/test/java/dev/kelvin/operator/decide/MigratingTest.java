@@ -68,16 +68,19 @@ class MigratingTest {
     given.migration = Optional.of(new Migration(true, 2, 1, ""));
     assertEquals("Migrating", given.waits());
     given.migration = Optional.empty();
-    assertEquals("MigrationStopped", given.waits());
+    given.outdated(2);
+    assertEquals("Migrating", given.waits());
   }
 
   @Test
-  void aMigrationIsAbandonedOnce() {
+  void aMigrationIsAbandonedOnlyWhenItsFencesAreLifted() {
     given.migration = Optional.of(new Migration(true, 1, 0, ""));
     assertEquals(new Step.DeleteTask(Task.FOLLOW), given.step());
     given.runs.clear();
     assertEquals(new Step.StartTask(Task.ABANDON), given.step());
     given.phase = Phase.ABANDONED;
+    assertEquals(new Step.StartTask(Task.ABANDON), given.step());
+    run(Task.ABANDON, State.SUCCEEDED);
     assertEquals("MigrationStopped", given.waits());
   }
 
@@ -85,5 +88,19 @@ class MigratingTest {
   void membersAreReplacedDuringAMigration() {
     given.outdated(2);
     assertInstanceOf(Step.DeletePod.class, given.step());
+  }
+
+  @Test
+  void aCutoverThatHasNotStartedInTimeNeverDoes() {
+    run(Task.CUTOVER, State.WAITING);
+    given.migration = Optional.of(new Migration(false, 1, 1, "Unschedulable"));
+    assertEquals(new Step.DeleteTask(Task.CUTOVER), given.step());
+  }
+
+  @Test
+  void abandoningTooLateIsReported() {
+    given.phase = Phase.DONE;
+    given.migration = Optional.of(new Migration(true, 1, 1, ""));
+    assertEquals("AbandonedTooLate", given.condition(Condition.Type.AT_RISK).reason());
   }
 }
