@@ -2348,6 +2348,9 @@ spec:
                         description: Time of the state.
                         type: string
                     type: object
+                  target:
+                    description: URL or volume claim of the target.
+                    type: string
                 type: object
               certificatesExpireAt:
                 description: Time at which the certificates expire. The operator renews

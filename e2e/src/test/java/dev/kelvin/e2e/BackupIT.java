@@ -58,7 +58,7 @@ class BackupIT {
 
     credentials(SCENARIO, "wrong");
     DEMO.apply(spec.formatted(1, target, ", bootstrap: {fromBackup: {}}"));
-    DEMO.awaitSaid("Degraded", "RestoreFails", "WrongCredentials");
+    DEMO.awaitSaid("Stalled", "RestoreFails", "WrongCredentials");
     credentials(SCENARIO, "right-secret");
     DEMO.awaitSettled(1);
     long lostSeconds = lastWriteSeconds - Long.parseLong(run(APP, "get clock --print-value-only"));
@@ -74,6 +74,8 @@ class BackupIT {
     assertTrue(
         Long.parseLong(DEMO.field("backup.restorableTo.revision")) > 1_000_000_000,
         "the backup goes on");
+
+    assertEquals("NoRisk", DEMO.status().condition("AtRisk").reason());
 
     past.awaitSettled(1);
     assertEquals("20", past.kelvin(APP, "get price --print-value-only").output().strip());

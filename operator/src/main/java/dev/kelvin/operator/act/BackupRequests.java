@@ -3,7 +3,6 @@ package dev.kelvin.operator.act;
 import dev.kelvin.operator.children.BackupTasks;
 import dev.kelvin.operator.children.Children;
 import dev.kelvin.operator.children.Effective;
-import dev.kelvin.operator.children.Names;
 import dev.kelvin.operator.children.TaskBuilder;
 import dev.kelvin.operator.crd.Backup;
 import dev.kelvin.operator.crd.BackupTarget;
@@ -22,6 +21,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -82,16 +82,23 @@ public final class BackupRequests {
 
   private void advance(KvBackup request, TaskBuilder builder, Backup backup, Instant now) {
     var resource = client.resource(BackupTasks.save(builder, backup, request));
-    var job = resource.get();
+    var names = Children.names(builder.cluster());
+    var pods = client.pods().inNamespace(names.namespace()).withLabels(names.taskSelector());
+    var pod =
+        Optional.ofNullable(resource.get()).map(job -> TaskPod.of(job, pods.list().getItems()));
     var status =
-        job == null
-            ? start(resource)
-            : progress(job, Children.names(builder.cluster()), backup.target(), now);
+        pod.map(found -> progress(found, backup.target(), now)).orElseGet(() -> start(resource));
     if (!status.equals(request.getStatus())) {
       request.setStatus(status);
       client.resource(request).updateStatus();
     }
-    if (status.phase() == Phase.Completed) {
+    boolean corrected =
+        pod.filter(
+                found ->
+                    found.state() == TaskRun.State.WAITING
+                        && !TaskPod.haveSameTemplate(found.owner(), resource.item()))
+            .isPresent();
+    if (status.phase() == Phase.Completed || corrected) {
       resource.delete();
     }
   }
@@ -105,16 +112,7 @@ public final class BackupRequests {
     }
   }
 
-  private Status progress(Job job, Names names, BackupTarget target, Instant now) {
-    var pod =
-        TaskPod.of(
-            job,
-            client
-                .pods()
-                .inNamespace(names.namespace())
-                .withLabels(names.taskSelector())
-                .list()
-                .getItems());
+  private static Status progress(TaskPod pod, BackupTarget target, Instant now) {
     return switch (pod.state()) {
       case WAITING, RUNNING -> Status.withoutSnapshot(Phase.Running, pod.trouble(now));
       case FAILED -> Status.withoutSnapshot(Phase.Failed, pod.trouble(now));

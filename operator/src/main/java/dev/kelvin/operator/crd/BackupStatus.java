@@ -12,6 +12,7 @@ public record BackupStatus(
     @JsonPropertyDescription(
             "Whether backups are being written. If they fail, the condition Degraded says why.")
         boolean healthy,
+    @JsonPropertyDescription("URL or volume claim of the target.") String target,
     @JsonPropertyDescription("Whether every change is kept, and not only snapshots.")
         @Nullable Boolean continuous,
     @JsonPropertyDescription("Age of the newest state in the target.") @Nullable Long lagSeconds,

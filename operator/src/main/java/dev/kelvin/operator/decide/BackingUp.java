@@ -85,6 +85,25 @@ public final class BackingUp implements Concern {
         .map(why -> new Trouble(RESTORE_FAILS, "the backup cannot be restored: " + why));
   }
 
+  static Optional<Trouble> leftover(View view) {
+    if (view.serving().isEmpty() || FoundingOnce.showsSnapshot(view)) {
+      return Optional.empty();
+    }
+    return switch (view.facts().tasks().backups().leftover()) {
+      case HARMLESS -> Optional.empty();
+      case NOT_RESTORED ->
+          Optional.of(
+              new Trouble(
+                  "BackupNotRestored",
+                  "spec.bootstrap.fromBackup was not restored, because the cluster was there before: create a KvCluster with another name"));
+      case PINNED ->
+          Optional.of(
+              new Trouble(
+                  "RestorePinned",
+                  "it would go back in time if it were created again: remove at and timeline from spec.bootstrap.fromBackup, where they change nothing now"));
+    };
+  }
+
   static Optional<Trouble> gap(View view) {
     return started(view.facts().tasks())
         .map(WriterStatus::gaps)

@@ -203,7 +203,9 @@ final class Conditions {
         view.operation().filter(o -> o.kind() != Kind.FOUND).isPresent()
             || (view.operation().isPresent() && !view.facts().pods().isEmpty());
     return goesOn
-        ? FoundingOnce.refusal(view).map(said -> new Trouble(FoundingOnce.REFUSED, said))
+        ? FoundingOnce.refusal(view)
+            .map(said -> new Trouble(FoundingOnce.REFUSED, said))
+            .or(() -> BackingUp.restoreTrouble(view))
         : refused(view, Refusal::lasts).stream().findFirst();
   }
 

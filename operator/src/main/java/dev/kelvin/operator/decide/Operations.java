@@ -77,7 +77,8 @@ final class Operations {
 
   private static Operation forward(View view, Operation known, int members) {
     var progress = progress(view, known.kind(), members);
-    boolean moved = !progress.equals(known.progress());
+    boolean moved =
+        !progress.equals(known.progress()) || view.facts().tasks().backups().restoring();
     var deadline = (moved ? view.now() : view.facts().since()).plus(PATIENCE);
     return new Operation(
         known.kind(),

@@ -31,6 +31,7 @@ final class Risks {
               "the store of %s cannot grow by half before writes are refused: set node.autoCompactionRetention, because all old values stay without compaction, or raise storage.size"
                   .formatted(String.join(", ", filling))));
     }
+    BackingUp.leftover(view).ifPresent(risks::add);
     BackingUp.gap(view).ifPresent(risks::add);
     BackingUp.snapshotsOnly(view).ifPresent(risks::add);
     FormatSwitch.risk(view).ifPresent(risks::add);

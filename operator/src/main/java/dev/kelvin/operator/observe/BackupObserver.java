@@ -6,7 +6,10 @@ import dev.kelvin.operator.children.BackupTasks;
 import dev.kelvin.operator.children.Effective;
 import dev.kelvin.operator.children.Names;
 import dev.kelvin.operator.children.TaskBuilder;
+import dev.kelvin.operator.crd.FromBackup;
+import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.facts.Backups;
+import dev.kelvin.operator.facts.Backups.Leftover;
 import dev.kelvin.operator.facts.TaskRun;
 import dev.kelvin.operator.facts.WriterStatus;
 import io.fabric8.kubernetes.api.model.ContainerState;
@@ -63,11 +66,31 @@ final class BackupObserver {
                 .flatMap(from -> BackupTasks.missing(builder, from))
                 .or(() -> end.map(Troubles::lastWords));
     return new Backups(
-        effective.backup().isPresent(),
+        effective.backup().map(backup -> backup.target().location()),
         writer.isPresent() ? ask(writer.get(), now) : Optional.empty(),
         restoring,
         success.flatMap(ended -> BackupJson.read(ended.getMessage(), WriterStatus.Point.class)),
-        failure);
+        failure,
+        effective
+            .fromBackup()
+            .map(from -> leftover(builder.cluster(), from))
+            .orElse(Leftover.HARMLESS));
+  }
+
+  /** A running cluster can get the field for its own target, as a provision for its loss. */
+  private static Leftover leftover(KvCluster cluster, FromBackup from) {
+    boolean pinned = from.at() != null || from.timeline() != null;
+    if (cluster.getStatus() != null && cluster.getStatus().restored() != null) {
+      return pinned ? Leftover.PINNED : Leftover.HARMLESS;
+    }
+    boolean provision =
+        !pinned
+            && cluster.getMetadata().getGeneration() > 1
+            && Effective.of(cluster)
+                .backup()
+                .filter(backup -> backup.target().equals(from.target()))
+                .isPresent();
+    return provision ? Leftover.HARMLESS : Leftover.NOT_RESTORED;
   }
 
   private Optional<WriterStatus> ask(TaskPod writer, Instant now) throws InterruptedException {

@@ -167,7 +167,7 @@ final class TaskObserver {
 
   private static boolean isCurrent(HasMetadata object, @Nullable TaskObject built) {
     return built != null
-        && annotation(object, Names.CHILDREN).equals(annotation(built.object(), Names.CHILDREN))
+        && TaskPod.haveSameTemplate(object, built.object())
         && !object.getMetadata().getOwnerReferences().isEmpty()
         && !(object instanceof Deployment deployment && deployment.getSpec().getReplicas() != 1);
   }

@@ -43,10 +43,13 @@ public record TaskPod(HasMetadata owner, Optional<Pod> pod) {
             .max(Comparator.comparing(pod -> pod.getMetadata().getCreationTimestamp())));
   }
 
+  public static boolean haveSameTemplate(HasMetadata one, HasMetadata other) {
+    return annotation(one, Names.CHILDREN).equals(annotation(other, Names.CHILDREN));
+  }
+
   private static boolean isOf(HasMetadata owner, Pod pod) {
     return owner instanceof Deployment
-        ? !pod.isMarkedForDeletion()
-            && annotation(pod, Names.CHILDREN).equals(annotation(owner, Names.CHILDREN))
+        ? !pod.isMarkedForDeletion() && haveSameTemplate(pod, owner)
         : pod.hasOwnerReferenceFor(owner);
   }
 

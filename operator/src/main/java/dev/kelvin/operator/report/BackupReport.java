@@ -2,6 +2,8 @@ package dev.kelvin.operator.report;
 
 import dev.kelvin.operator.crd.BackupStatus;
 import dev.kelvin.operator.decide.BackingUp;
+import dev.kelvin.operator.facts.Task;
+import dev.kelvin.operator.facts.TaskRun;
 import dev.kelvin.operator.facts.Tasks;
 import dev.kelvin.operator.facts.WriterStatus;
 import java.time.Duration;
@@ -22,16 +24,22 @@ final class BackupReport {
     if (!tasks.backups().wanted()) {
       return null;
     }
-    var writer = tasks.backups().writer();
-    var last = Optional.ofNullable(before);
+    var target = tasks.backups().target().orElseThrow();
+    // An outdated writer can have another target, and one without a window knows nothing yet.
+    var writer =
+        tasks
+            .run(Task.BACKUP)
+            .filter(TaskRun::current)
+            .flatMap(_ -> tasks.backups().writer())
+            .filter(status -> status.window() != null);
+    var last = Optional.ofNullable(before).filter(status -> target.equals(status.target()));
     var window = writer.map(WriterStatus::window);
     var to = window.map(span -> point(span.to())).or(() -> last.map(BackupStatus::restorableTo));
     return new BackupStatus(
         BackingUp.isHealthy(tasks),
+        target,
         writer.map(WriterStatus::continuous).orElse(null),
-        // Without a window, the writer counts from its own start.
         writer
-            .filter(_ -> window.isPresent())
             .map(WriterStatus::lagSeconds)
             .map(seconds -> Math.round(seconds))
             .or(() -> to.map(end -> Duration.between(Instant.parse(end.time()), now).toSeconds()))

@@ -446,7 +446,7 @@ class RoundsTest {
   void aClusterIsManagedWithTheRightsOfAnEarlierReleaseAndItsBackupIsMeasured() {
     api.refuse("GET /apis/apps/v1/namespaces/shop/deployments", 403);
     cluster(
-        "}\nspec: {backup: {target: {claimName: b}}}\nstatus: {backup: {healthy: true, restorableTo: {revision: 5, time: '2026-01-01T11:59:00Z'}}}");
+        "}\nspec: {backup: {target: {claimName: b}}}\nstatus: {backup: {healthy: true, target: claim b, restorableTo: {revision: 5, time: '2026-01-01T11:59:00Z'}}}");
     rounds.run("shop", "demo", List.of(), course);
     assertEquals(1, writes("PATCH " + SET).size());
     assertEquals(0, metrics.get("kelvin.cluster.backup.healthy").gauge().value());

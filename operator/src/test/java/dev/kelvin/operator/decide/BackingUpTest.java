@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.operator.facts.Backups;
+import dev.kelvin.operator.facts.Backups.Leftover;
 import dev.kelvin.operator.facts.Task;
 import dev.kelvin.operator.facts.TaskRun;
 import dev.kelvin.operator.facts.WriterStatus;
@@ -25,7 +26,13 @@ class BackingUpTest {
         new WriterStatus(
             healthy, reason, "why", true, lagSeconds, SPAN, List.of(gaps), null, null, null);
     given.backups =
-        new Backups(true, Optional.of(writer), false, Optional.empty(), Optional.empty());
+        new Backups(
+            Optional.of("s3://b"),
+            Optional.of(writer),
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            Leftover.HARMLESS);
     given.runs.put(Task.BACKUP, new TaskRun(TaskRun.State.RUNNING, true, ""));
   }
 
@@ -67,5 +74,19 @@ class BackingUpTest {
     writerSays(true, "Running", 1);
     given.backups = Backups.NONE;
     assertEquals(new Step.DeleteTask(Task.BACKUP), given.step());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"NOT_RESTORED, BackupNotRestored", "PINNED, RestorePinned", "HARMLESS, NoRisk"})
+  void aRestoreInTheSpecOfARunningClusterIsExplained(Leftover leftover, String reason) {
+    given.backups =
+        new Backups(
+            Optional.empty(),
+            Optional.empty(),
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            leftover);
+    assertEquals(reason, given.condition(Condition.Type.AT_RISK).reason());
   }
 }
