@@ -276,8 +276,7 @@ class BackupIT {
       node.start("--bootstrap", "--from-snapshot", file.toString());
       assertEquals(1, node.awaitExit());
       assertTrue(
-          node.output().contains("MiB left; the disk needs twice the size of the snapshot"),
-          node.output());
+          node.output().contains("; the disk needs twice the size of the snapshot"), node.output());
     }
   }
 

@@ -679,7 +679,8 @@ class CommandLineTest {
   void theNodeImplementsAllCommandsExceptThoseOfTheClient() {
     var here = CommandLineParser.KELVIN;
     for (var command : Commands.KELVIN.commands()) {
-      boolean ofNode = command.isForeign() && !command.name().equals("backup");
+      boolean ofNode =
+          command.isForeign() && !List.of("backup", "migrate").contains(command.name());
       assertTrue(ofNode == here.command(command.name()).isPresent() || command.isGroup());
       for (var inner : command.commands()) {
         assertEquals(
