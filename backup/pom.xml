@@ -12,6 +12,11 @@
   <name>Kelvin backup</name>
   <description>Writes snapshots and changes to S3 or a directory, and restores them</description>
 
+  <properties>
+    <!-- For the tests, as in src/main/jvm/jvm.options. -->
+    <argLine>-Djava.util.logging.manager=org.jboss.logmanager.LogManager -Dlogging.initial-configurator.min-level=1000</argLine>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.kelvin</groupId>
@@ -127,8 +132,6 @@
             <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
           </environmentVariables>
           <systemPropertyVariables>
-            <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
-            <logging.initial-configurator.min-level>1000</logging.initial-configurator.min-level>
             <kelvin.node.jvm>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining</kelvin.node.jvm>
           </systemPropertyVariables>
         </configuration>
