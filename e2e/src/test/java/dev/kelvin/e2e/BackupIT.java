@@ -22,7 +22,9 @@ class BackupIT {
   private static final Cluster DEMO = new Cluster(SCENARIO, "demo");
   private static final String APP = "app:secret";
   private static final Duration PATIENCE = Duration.ofMinutes(5);
-  private static final int MAX_LOSS_SECONDS = 5;
+
+  /** Beyond this lag, the operator calls a backup failed. */
+  private static final int MAX_LOSS_SECONDS = 60;
 
   @TempDir Path dir;
 

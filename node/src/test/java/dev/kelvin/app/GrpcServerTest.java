@@ -132,6 +132,8 @@ class GrpcServerTest extends ServerTestBase {
             "etcdserverpb.Maintenance",
             "etcdserverpb.Watch",
             "grpc.health.v1.Health",
+            "kelvin.history.v1.History",
+            "kelvin.migration.v1.Migration",
             "kelvin.v1.KeyValue",
             "v3electionpb.Election",
             "v3lockpb.Lock"),

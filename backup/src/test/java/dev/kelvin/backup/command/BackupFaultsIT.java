@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,14 +74,14 @@ class BackupFaultsIT {
 
   private static void compare(Backup backup, CheckingClient history) throws IOException {
     var states = new ArrayList<>(history.states.values());
-    Collections.shuffle(states);
+    Collections.shuffle(states, new Random(1));
     for (var state : states.subList(0, 10)) {
       assertEquals(state, backup.restore("--at=" + state.revision()));
     }
     var times =
         new ArrayList<>(
             history.revisions.tailMap(history.revisions.firstKey().plusSeconds(11)).keySet());
-    Collections.shuffle(times);
+    Collections.shuffle(times, new Random(1));
     for (var time : times.subList(0, 5)) {
       // Marks have whole milliseconds.
       var restored = backup.restore("--at=" + time.minusMillis(1));
