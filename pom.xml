@@ -57,6 +57,12 @@
     <zstd-jni.version>1.5.7-28</zstd-jni.version>
     <jagged.version>1.0.0</jagged.version>
     <cron-utils.version>9.2.1</cron-utils.version>
+    <selenium.version>4.53.0</selenium.version>
+    <!-- For the console. htm includes Preact. -->
+    <htm.version>3.1.1</htm.version>
+    <diff.version>5.1.0</diff.version>
+    <uplot.version>1.6.30</uplot.version>
+    <js-yaml.version>4.3.1</js-yaml.version>
 
     <compiler-plugin.version>3.16.0</compiler-plugin.version>
     <surefire-plugin.version>3.6.1</surefire-plugin.version>
@@ -233,6 +239,37 @@
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-simple</artifactId>
         <version>${slf4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.seleniumhq.selenium</groupId>
+        <artifactId>selenium-chrome-driver</artifactId>
+        <version>${selenium.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm</groupId>
+        <artifactId>htm</artifactId>
+        <version>${htm.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>diff</artifactId>
+        <version>${diff.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>uplot</artifactId>
+        <version>${uplot.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>js-yaml</artifactId>
+        <version>${js-yaml.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.etcd</groupId>
