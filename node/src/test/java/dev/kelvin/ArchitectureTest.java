@@ -239,7 +239,7 @@ class ArchitectureTest {
           .resideOutsideOfPackage("dev.kelvin.store..")
           .should()
           .dependOnClassesThat(
-              resideInAPackage("dev.kelvin.store.[scan|read|apply]")
+              resideInAPackage("dev.kelvin.store.[scan|read|apply|catalog]")
                   .and(not(nameMatching(".*[.]ReadOnlyTxn")))
                   .or(nameMatching(".*[.]rocks[.](Database|Row.*)")));
 }

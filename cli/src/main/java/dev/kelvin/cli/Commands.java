@@ -148,6 +148,19 @@ public final class Commands {
                   .with(AT)
                   .with(PrefixRestore.OPTIONS.toArray(Option[]::new)),
               command(
+                      "usage",
+                      "[PREFIX]",
+                      Usage::run,
+                      "Shows what fills the store: by prefix, and the largest keys.",
+                      "Counts the keys that the user may read.")
+                  .with(
+                      Option.value(
+                          "--since", "DURATION", "5m", "The time in which writes are counted."),
+                      Option.choice(
+                          "--sort-by",
+                          List.of("size", "versions", "writes"),
+                          "What to sort the prefixes by. Default: size.")),
+              command(
                       "compact",
                       "REVISION",
                       Keys::compact,

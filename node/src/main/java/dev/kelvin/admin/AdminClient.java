@@ -204,12 +204,14 @@ public final class AdminClient implements LeaderClient {
     return cluster.member(member).flatMap(m -> PeerAddress.first(m.peerUrls()));
   }
 
-  private ManagedChannel connect(PeerAddress address) {
+  /** The connection closes by itself when it has had no call for half a minute. */
+  ManagedChannel connect(PeerAddress address) {
     return channels
         .to(address)
         .eventLoopGroup(loops)
         .channelType(NioSocketChannel.class)
         .directExecutor()
+        .idleTimeout(30, TimeUnit.SECONDS)
         .build();
   }
 

@@ -94,19 +94,19 @@ public final class AdminService extends CareGrpc.CareImplBase {
     }
   }
 
-  private final Supplier<StatusResponse> status;
+  private final StatusReport report;
   private final Supplier<ClusterState> cluster;
   private final Reconfiguration changes;
   private final Life life;
   private final Executor thread;
 
   public AdminService(
-      Supplier<StatusResponse> status,
+      StatusReport report,
       Supplier<ClusterState> cluster,
       Reconfiguration changes,
       Life life,
       Executor thread) {
-    this.status = status;
+    this.report = report;
     this.cluster = cluster;
     this.changes = changes;
     this.life = life;
@@ -115,7 +115,7 @@ public final class AdminService extends CareGrpc.CareImplBase {
 
   @Override
   public void status(StatusRequest request, StreamObserver<StatusResponse> answer) {
-    give(answer, status.get());
+    give(answer, report.status(request));
   }
 
   @Override
@@ -210,7 +210,7 @@ public final class AdminService extends CareGrpc.CareImplBase {
   private void carryOut(StreamObserver<StatusResponse> answer, Runnable step) {
     try {
       step.run();
-      give(answer, status.get());
+      give(answer, report.status());
     } catch (Refused e) {
       refuse(answer, e.refusal());
     } catch (DiskFullException e) {
@@ -326,7 +326,7 @@ public final class AdminService extends CareGrpc.CareImplBase {
           if (refusal.isPresent()) {
             refuse(answer, refusal.get());
           } else {
-            var now = status.get();
+            var now = report.status();
             give(
                 answer,
                 TransferResponse.newBuilder()
@@ -343,7 +343,7 @@ public final class AdminService extends CareGrpc.CareImplBase {
   }
 
   private boolean otherCluster(Routing routing, StreamObserver<?> answer) {
-    long mine = status.get().getClusterId();
+    long mine = report.status().getClusterId();
     boolean other = routing.getClusterId() != 0 && routing.getClusterId() != mine;
     if (other) {
       refuse(

@@ -4,22 +4,40 @@ import dev.kelvin.config.NodeConfig;
 import dev.kelvin.datadir.DataDirectory;
 import dev.kelvin.membership.MemberRegistration;
 import dev.kelvin.proto.care.State;
+import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.care.StatusResponse;
+import dev.kelvin.proto.care.Vitals;
 import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.snapshot.RevisionBump;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Reports the status of a node to the admin service. */
 public final class StatusReport {
   private final ManagedNode node;
   private final DataDirectory directory;
   private final NodeConfig config;
+  private volatile Supplier<Optional<Vitals>> vitals = Optional::empty;
 
   public StatusReport(ManagedNode node, DataDirectory directory, NodeConfig config) {
     this.node = node;
     this.config = config;
     this.directory = directory;
+  }
+
+  /** Sets where the vitals come from. The servers know them, and start later. */
+  public void vitalsFrom(Supplier<Optional<Vitals>> source) {
+    vitals = source;
+  }
+
+  StatusResponse status(StatusRequest request) {
+    var status = status().toBuilder();
+    if (request.getWithVitals()) {
+      vitals.get().ifPresent(status::setVitals);
+    }
+    return status.build();
   }
 
   public StatusResponse status() {

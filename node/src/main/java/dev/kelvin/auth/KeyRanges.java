@@ -122,4 +122,18 @@ public final class KeyRanges {
         ? range
         : -1;
   }
+
+  /** Returns the first key of this set that is not before a key; null if there is none. */
+  public ByteString ceiling(ByteString key) {
+    if (contains(key)) {
+      return key;
+    }
+    int found = Arrays.binarySearch(starts, key.toByteArray(), Arrays::compareUnsigned);
+    for (int range = Math.abs(found + 1); range < starts.length; range++) {
+      if (find(starts[range]) >= 0) {
+        return ByteString.copyFrom(starts[range]);
+      }
+    }
+    return null;
+  }
 }

@@ -3,6 +3,10 @@ package dev.kelvin.auth;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.console.FolderRequest;
+import dev.kelvin.proto.console.LeasePageRequest;
+import dev.kelvin.proto.console.OverviewRequest;
+import dev.kelvin.proto.console.UsageRequest;
 import dev.kelvin.proto.etcdserverpb.AlarmRequest;
 import dev.kelvin.proto.etcdserverpb.AuthRoleGetRequest;
 import dev.kelvin.proto.etcdserverpb.AuthStatusRequest;
@@ -51,6 +55,10 @@ public record RequestRights(AuthState state, Principal client, LeaseKeys leases)
       case LeaseRevokeRequest revocation -> revoke(revocation.getID());
       case VersionsRequest versions -> state.read(client, versions.getKey(), ByteString.EMPTY);
       case HistoryStatusRequest _,
+          OverviewRequest _,
+          FolderRequest _,
+          UsageRequest _,
+          LeasePageRequest _,
           RevisionAtRequest _,
           LeaseGrantRequest _,
           LeaseKeepAliveRequest _,

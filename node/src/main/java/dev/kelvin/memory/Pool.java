@@ -28,7 +28,7 @@ public enum Pool {
   /** With all that it borrows, the pool has at most the heap divided by this number. */
   final int heapDivisor;
 
-  final String remedy;
+  public final String remedy;
 
   Pool(int ownPercent, int heapDivisor, String remedy) {
     this.ownPercent = ownPercent;

@@ -20,6 +20,15 @@ public final class Histogram {
    *     all values
    */
   public record Snapshot(double[] bounds, long[] cumulative, double sum) {
+    /** Leaves out the buckets before that with a bound. */
+    public Snapshot from(double bound) {
+      int first = Arrays.binarySearch(bounds, bound);
+      return new Snapshot(
+          Arrays.copyOfRange(bounds, first, bounds.length),
+          Arrays.copyOfRange(cumulative, first, cumulative.length),
+          sum);
+    }
+
     public long count() {
       return cumulative[cumulative.length - 1];
     }

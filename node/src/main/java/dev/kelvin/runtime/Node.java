@@ -5,9 +5,14 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.membership.MemberChanges;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.peer.PeerMeters;
+import dev.kelvin.proto.care.StatusResponse;
+import dev.kelvin.proto.care.Vitals;
 import dev.kelvin.store.model.ClusterState;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** This node, as the servers see it. Every method returns at once. */
 public interface Node {
@@ -66,6 +71,12 @@ public interface Node {
    * @param answer called once, on any thread; empty if there is no leader
    */
   void leader(Consumer<Optional<LeaderAddresses.Leader>> answer);
+
+  /** Finds the status of the members that answer, by their IDs. It can be a second old. */
+  CompletableFuture<Map<Long, StatusResponse>> statuses();
+
+  /** Sets where this node's status gets its vitals from. */
+  void vitalsFrom(Supplier<Optional<Vitals>> source);
 
   /** The members as of the last entry that this node applied. */
   ClusterState cluster();

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.kelvin.admin.AdminClient;
 import dev.kelvin.admin.AdminService;
 import dev.kelvin.admin.ClusterRecovery;
+import dev.kelvin.admin.ClusterSurvey;
 import dev.kelvin.admin.Invitations;
 import dev.kelvin.admin.LeaderAddresses;
 import dev.kelvin.admin.NodeAdmin;
@@ -30,6 +31,8 @@ import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerChannels;
 import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.peer.PeerMeters;
+import dev.kelvin.proto.care.StatusResponse;
+import dev.kelvin.proto.care.Vitals;
 import dev.kelvin.proto.peer.JoinResponse;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.Member;
@@ -46,6 +49,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
 /**
@@ -75,6 +79,8 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
   private final MessageDelivery delivery;
   private final SnapshotRestorer restorer;
   private final NodeAdmin admin;
+  private final StatusReport report;
+  private final ClusterSurvey survey;
   private final PeerServer peerPort;
 
   private Runnable whenRemoved = () -> {};
@@ -125,13 +131,9 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
     this.restorer = new SnapshotRestorer(this, directory, config.storage());
     this.nodeLog = new NodeLog(config.name(), this::cluster, this::memberId, this::clusterChanged);
     FirstStep.check(config, identity());
-    var service =
-        new AdminService(
-            new StatusReport(this, directory, config)::status,
-            this::cluster,
-            changes,
-            admin,
-            tasks.executor);
+    report = new StatusReport(this, directory, config);
+    survey = new ClusterSurvey(others, this::cluster, report);
+    var service = new AdminService(report, this::cluster, changes, admin, tasks.executor);
     this.delivery =
         new MessageDelivery(new PeerAdmission(this::identity, this::cluster), this::replica);
     this.peerPort =
@@ -514,6 +516,16 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
   }
 
   @Override
+  public CompletableFuture<Map<Long, StatusResponse>> statuses() {
+    return survey.statuses();
+  }
+
+  @Override
+  public void vitalsFrom(Supplier<Optional<Vitals>> source) {
+    report.vitalsFrom(source);
+  }
+
+  @Override
   public SnapshotRestorer restorer() {
     return restorer;
   }
@@ -552,6 +564,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
       }
     }
     tasks.close();
+    survey.close();
     loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     directory.close();
     LOG.infof("%s: stopped", config.name());

@@ -9,6 +9,7 @@ import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.proto.journal.JournalState;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.store.model.Alarm;
+import dev.kelvin.store.model.Catalog;
 import dev.kelvin.store.model.Change;
 import dev.kelvin.store.model.ChangesRead;
 import dev.kelvin.store.model.Effort;
@@ -172,6 +173,9 @@ public interface Reader {
 
   /** Reads the past, as one state of the store has it. */
   Outcome history(Function<Past, Outcome> work);
+
+  /** Lists folders, their sizes, or leases, as one state of the store has them. */
+  Outcome catalog(Function<Catalog, Outcome> work);
 
   /** Returns the current revision. The first one is 1. */
   long revision();

@@ -14,9 +14,11 @@ import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntrySource;
 import dev.kelvin.store.apply.OpenStore;
 import dev.kelvin.store.apply.ReadOnlyTxn;
+import dev.kelvin.store.catalog.CatalogRows;
 import dev.kelvin.store.command.AuthEntry;
 import dev.kelvin.store.command.LoggedUsers;
 import dev.kelvin.store.model.Alarm;
+import dev.kelvin.store.model.Catalog;
 import dev.kelvin.store.model.Change;
 import dev.kelvin.store.model.ChangeListener;
 import dev.kelvin.store.model.ChangesRead;
@@ -219,6 +221,11 @@ public final class Store implements StateMachine, Reader {
   @Override
   public Outcome history(Function<Past, Outcome> work) {
     return read(source -> work.apply(new JournalRows(source)));
+  }
+
+  @Override
+  public Outcome catalog(Function<Catalog, Outcome> work) {
+    return read(source -> work.apply(new CatalogRows(source)));
   }
 
   /** Sets whether this member keeps compacted events for backups. */

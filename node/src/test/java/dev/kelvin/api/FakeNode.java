@@ -9,6 +9,8 @@ import dev.kelvin.membership.MemberChanges;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.memory.Plans;
 import dev.kelvin.peer.PeerMeters;
+import dev.kelvin.proto.care.StatusResponse;
+import dev.kelvin.proto.care.Vitals;
 import dev.kelvin.runtime.LocalMember;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.store.Reader;
@@ -18,9 +20,12 @@ import dev.kelvin.store.model.MemberChange;
 import dev.kelvin.watch.WatchLimits;
 import dev.kelvin.watch.Watches;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** A node for tests of the servers. Tests set what it answers; it has no log and no disk. */
 public final class FakeNode implements Node {
@@ -166,4 +171,12 @@ public final class FakeNode implements Node {
   public long leaderSilenceMillis() {
     return silence;
   }
+
+  @Override
+  public CompletableFuture<Map<Long, StatusResponse>> statuses() {
+    return CompletableFuture.completedFuture(Map.of());
+  }
+
+  @Override
+  public void vitalsFrom(Supplier<Optional<Vitals>> source) {}
 }

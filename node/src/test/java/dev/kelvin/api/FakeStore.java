@@ -31,6 +31,7 @@ import dev.kelvin.proto.users.AuthCommand;
 import dev.kelvin.store.Reader;
 import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.model.Alarm;
+import dev.kelvin.store.model.Catalog;
 import dev.kelvin.store.model.Change;
 import dev.kelvin.store.model.ChangesRead;
 import dev.kelvin.store.model.Effort;
@@ -368,6 +369,11 @@ public final class FakeStore implements Reader {
 
   @Override
   public Outcome history(Function<Past, Outcome> work) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Outcome catalog(Function<Catalog, Outcome> work) {
     throw new UnsupportedOperationException();
   }
 }

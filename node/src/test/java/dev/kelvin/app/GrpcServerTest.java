@@ -132,6 +132,7 @@ class GrpcServerTest extends ServerTestBase {
             "etcdserverpb.Maintenance",
             "etcdserverpb.Watch",
             "grpc.health.v1.Health",
+            "kelvin.console.v1.Console",
             "kelvin.history.v1.History",
             "kelvin.migration.v1.Migration",
             "kelvin.v1.KeyValue",

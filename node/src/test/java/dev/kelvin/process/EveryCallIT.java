@@ -65,7 +65,8 @@ class EveryCallIT {
   private static final Map<String, Rule> CLIENT_PORT =
       rules(
           "Auth/Authenticate Auth/AuthStatus Health/Check Health/Watch",
-          "Cluster/MemberList Lease/LeaseGrant Lease/LeaseTimeToLive Maintenance/Alarm Maintenance/Status History/Status History/RevisionAt",
+          "Cluster/MemberList Lease/LeaseGrant Lease/LeaseTimeToLive Maintenance/Alarm Maintenance/Status History/Status History/RevisionAt"
+              + " Console/Overview Console/Folder Console/Usage Console/Leases",
           """
       KV/Range KV/RangeStream KV/Put KV/DeleteRange KV/Txn KV/Compact Watch/Watch
       KeyValue/Get KeyValue/Set KeyValue/Delete Lease/LeaseRevoke Lease/LeaseKeepAlive Lease/LeaseLeases

@@ -67,7 +67,11 @@ public final class Access {
    * when it applies a request.
    */
   public RequestRights rights(Caller caller) {
-    var state = state();
+    return rights(caller, state());
+  }
+
+  /** The same, by the users of a store that is being read. */
+  public RequestRights rights(Caller caller, AuthState state) {
     var client = state.enabled() ? authenticator.identify(caller, state) : Principal.NOBODY;
     return new RequestRights(state, client, (_, _) -> true);
   }

@@ -17,7 +17,7 @@ final class EntryJson {
   static final JsonBuilderFactory JSON = Json.createBuilderFactory(Map.of());
 
   /** Most bytes of an entry without its key and value. */
-  private static final int FIELDS_BYTES = 200;
+  private static final int FIELDS_BYTES = 240;
 
   private EntryJson() {}
 
@@ -56,11 +56,13 @@ final class EntryJson {
   }
 
   private static JsonObjectBuilder revisions(JsonObjectBuilder entry, KeyValue kv) {
-    return entry
+    entry
         .add("createRevision", kv.getCreateRevision())
         .add("modRevision", kv.getModRevision())
         .add("version", kv.getVersion())
         .add("lease", kv.getLease());
+    // JavaScript rounds numbers of this size.
+    return kv.getLease() == 0 ? entry : entry.add("leaseId", Long.toString(kv.getLease()));
   }
 
   static void key(JsonObjectBuilder object, ByteString key) {

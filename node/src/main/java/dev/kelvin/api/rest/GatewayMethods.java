@@ -1,11 +1,13 @@
 package dev.kelvin.api.rest;
 
+import dev.kelvin.proto.console.ConsoleGrpc;
 import dev.kelvin.proto.etcdserverpb.AuthGrpc;
 import dev.kelvin.proto.etcdserverpb.ClusterGrpc;
 import dev.kelvin.proto.etcdserverpb.KVGrpc;
 import dev.kelvin.proto.etcdserverpb.LeaseGrpc;
 import dev.kelvin.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kelvin.proto.etcdserverpb.WatchGrpc;
+import dev.kelvin.proto.history.HistoryGrpc;
 import dev.kelvin.proto.v3electionpb.ElectionGrpc;
 import dev.kelvin.proto.v3lockpb.LockGrpc;
 import io.grpc.MethodDescriptor;
@@ -79,6 +81,13 @@ final class GatewayMethods {
       case "election/leader" -> ElectionGrpc.getLeaderMethod();
       case "election/observe" -> ElectionGrpc.getObserveMethod();
       case "election/resign" -> ElectionGrpc.getResignMethod();
+      // Kelvin's own, for the console.
+      case "history/versions" -> HistoryGrpc.getVersionsMethod();
+      case "history/revision" -> HistoryGrpc.getRevisionAtMethod();
+      case "console/overview" -> ConsoleGrpc.getOverviewMethod();
+      case "console/folder" -> ConsoleGrpc.getFolderMethod();
+      case "console/usage" -> ConsoleGrpc.getUsageMethod();
+      case "console/leases" -> ConsoleGrpc.getLeasesMethod();
       default -> null;
     };
   }

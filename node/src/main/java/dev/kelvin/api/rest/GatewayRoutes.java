@@ -104,7 +104,9 @@ public class GatewayRoutes {
    */
   private static boolean isForeign(HttpServerRequest request) {
     var origin = request.getHeader(HttpHeaders.ORIGIN);
-    return origin != null && !origin.endsWith("://" + request.getHeader(HttpHeaders.HOST));
+    // A proxy can change the host. No page can set this header.
+    boolean own = "same-origin".equals(request.getHeader("Sec-Fetch-Site"));
+    return origin != null && !own && !origin.endsWith("://" + request.getHeader(HttpHeaders.HOST));
   }
 
   private void begin(RoutingContext context, MethodDescriptor<?, ?> method, ByteString body) {

@@ -6,6 +6,7 @@ import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
+import dev.kelvin.store.model.KeyPrefix;
 import dev.kelvin.store.model.Outcome;
 import io.smallrye.common.annotation.NonBlocking;
 import io.smallrye.mutiny.Uni;

@@ -9,6 +9,7 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.runtime.LocalMember;
 import dev.kelvin.runtime.Node;
+import dev.kelvin.store.model.KeyPrefix;
 import dev.kelvin.watch.WatchRequest;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;

@@ -12,6 +12,8 @@ import io.grpc.Status;
  * for gRPC metrics use.
  */
 final class CallMetrics {
+  private static final double ETCD_FIRST_BOUND_SECONDS = .005;
+
   private CallMetrics() {}
 
   static void write(Exposition page, CallMeters calls) {
@@ -48,7 +50,7 @@ final class CallMetrics {
     page.family(HISTOGRAM, "grpc_server_handling_seconds", "Time from a unary call to its end.");
     for (var method : methods) {
       if (method.type() == MethodType.UNARY) {
-        page.value(method.seconds().snapshot(), labels(method));
+        page.value(method.seconds().snapshot().from(ETCD_FIRST_BOUND_SECONDS), labels(method));
       }
     }
   }

@@ -94,6 +94,7 @@ public final class OptionParser {
         listenAddresses,
         get(ServerOption.HTTP_METRICS_ONLY, OptionParser::bool),
         get(ServerOption.ENABLE_GRPC_GATEWAY, OptionParser::bool),
+        get(ServerOption.CONSOLE, OptionParser::bool),
         new AdvertisedUrlParser(this, listenAddresses)
             .parse(initial, clientTls, peerTls.isPresent()),
         bootstrap,

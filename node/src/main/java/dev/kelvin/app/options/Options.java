@@ -43,6 +43,7 @@ public record Options(
     ListenAddresses listenAddresses,
     boolean httpMetricsOnly,
     boolean grpcGateway,
+    boolean console,
     AdvertisedAddresses advertisedAddresses,
     boolean bootstrap,
     boolean singleNode,
@@ -90,6 +91,7 @@ public record Options(
             : " listen-metrics=" + list(listenAddresses.metrics()))
         + (httpMetricsOnly ? " http-metrics-only" : "")
         + (grpcGateway ? "" : " enable-grpc-gateway=false")
+        + (console ? "" : " console=false")
         + listenAddresses.cache().map(address -> " listen-cache=" + address).orElse("")
         + listenAddresses.json().map(address -> " listen-json=" + address).orElse("")
         + " advertise-client="

@@ -42,6 +42,11 @@ public enum ServerOption {
       "true|false",
       "true",
       "Offer etcd's JSON gateway, /v3/..., on the HTTP port and on the client port."),
+  CONSOLE(
+      "console",
+      "true|false",
+      "true",
+      "Offer the console for browsers, /ui/. It needs the JSON gateway."),
   LISTEN_CACHE(
       "listen-cache", "HOST:PORT", "", "Address for the binary cache protocol. Default: none."),
   LISTEN_JSON("listen-json", "HOST:PORT", "", "Address for JSON lines over TCP. Default: none."),

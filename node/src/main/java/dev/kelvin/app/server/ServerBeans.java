@@ -13,6 +13,7 @@ import dev.kelvin.api.etcd.service.AuthService;
 import dev.kelvin.api.etcd.service.HealthService;
 import dev.kelvin.api.etcd.service.ServiceContext;
 import dev.kelvin.api.etcd.stream.StreamSettings;
+import dev.kelvin.api.rest.ConsoleRoutes;
 import dev.kelvin.api.rest.GatewayRoutes;
 import dev.kelvin.api.rest.HealthSettings;
 import dev.kelvin.app.logging.LogOutput;
@@ -184,6 +185,15 @@ public class ServerBeans {
   void addGateway(@Observes Router http, GatewayRoutes gateway, Launch launch) {
     if (launch.options().grpcGateway()) {
       gateway.addTo(http);
+    }
+  }
+
+  void addConsole(@Observes Router http, Launch launch) {
+    var options = launch.options();
+    if (options.console() && options.grpcGateway()) {
+      ConsoleRoutes.addTo(http);
+    } else {
+      ConsoleRoutes.addRefusalTo(http, options.console() ? "--enable-grpc-gateway" : "--console");
     }
   }
 

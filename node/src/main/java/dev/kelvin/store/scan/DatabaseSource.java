@@ -143,6 +143,11 @@ public final class DatabaseSource implements Source, AutoCloseable {
     return now(ByteString.copyFrom(from), null, false);
   }
 
+  /** Scans the current keys of a range, if possible without filling the block cache. */
+  public Scan once(ByteString from, ByteString end) {
+    return meta.indexed() ? now(from, end, false) : scan(from, end, revision());
+  }
+
   KeyGaps gaps() {
     return database.gaps();
   }

@@ -138,7 +138,9 @@ public final class JournalRows implements Past {
         if (version.deleted() && version.mod() < meta.compact()) {
           break;
         }
-        if (bytes >= PAGE_BYTES && version.mod() < newer) {
+        boolean enough =
+            request.getLimit() > 0 && response.getVersionsCount() >= request.getLimit();
+        if ((enough || bytes >= PAGE_BYTES) && version.mod() < newer) {
           response.setMore(true);
           break;
         }
@@ -152,7 +154,8 @@ public final class JournalRows implements Past {
     return new Outcome.Done(response.build());
   }
 
-  private long timeMillis(long revision) {
+  /** Returns the time of the first mark after a revision; 0 if it is not known. */
+  public long timeMillis(long revision) {
     var mark =
         revision > meta.journal().getFirstRevision() && revision >= meta.compact()
             ? markFrom(revision)

@@ -91,6 +91,20 @@ public final class LeaseRows {
     }
   }
 
+  /**
+   * Returns the first keys of a lease. It can miss those of the last revision, if that is large.
+   */
+  public List<ByteString> firstKeys(long id, int limit) {
+    var keys = new ArrayList<ByteString>();
+    try (var rows = attached(id)) {
+      while (keys.size() < limit && rows.next()) {
+        keys.add(RowFormat.attachedKey(rows.row()));
+      }
+    }
+    keys.removeIf(key -> !has(id, key));
+    return keys;
+  }
+
   private GapScan attached(long id) {
     var end = id == -1 ? RowFormat.after(RowFormat.ATTACHED) : RowFormat.attached(id + 1);
     return new GapScan(source, RowFormat.attached(id), end, true);

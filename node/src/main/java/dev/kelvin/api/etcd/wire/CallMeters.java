@@ -23,9 +23,10 @@ public final class CallMeters extends ServerStreamTracer.Factory {
     private final LongAdder sent = new LongAdder();
     private final LongAdder[] handled = new LongAdder[Status.Code.values().length];
 
-    /** The default buckets of the Prometheus client for Go, which etcd uses. */
+    /** From 5 ms on, the default buckets of the Prometheus client for Go, which etcd uses. */
     private final Histogram seconds =
-        new Histogram(.005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10);
+        new Histogram(
+            .0001, .00025, .0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10);
 
     private Method(MethodDescriptor<?, ?> descriptor) {
       this.descriptor = descriptor;

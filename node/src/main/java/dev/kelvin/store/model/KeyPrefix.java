@@ -1,18 +1,18 @@
-package dev.kelvin.api.rest;
+package dev.kelvin.store.model;
 
 import com.google.protobuf.ByteString;
 
 /** All keys with the same prefix, as a range of etcd's API. */
-record KeyPrefix(ByteString bytes) {
-  static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+public record KeyPrefix(ByteString bytes) {
+  public static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   /** First key of the range. */
-  ByteString from() {
+  public ByteString from() {
     return bytes.isEmpty() ? ZERO : bytes;
   }
 
   /** First key after the range; one zero byte if the range has no end. */
-  ByteString end() {
+  public ByteString end() {
     for (int last = bytes.size() - 1; last >= 0; last--) {
       if (bytes.byteAt(last) != (byte) 0xff) {
         var end = bytes.substring(0, last + 1).toByteArray();

@@ -1,0 +1,133 @@
+package dev.kelvin.cli;
+
+import com.google.protobuf.ByteString;
+import dev.kelvin.client.Method;
+import dev.kelvin.client.ServerException;
+import dev.kelvin.commandline.Given;
+import dev.kelvin.proto.console.Tally;
+import dev.kelvin.proto.console.UsageReport;
+import dev.kelvin.proto.console.UsageRequest;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.NullMarked;
+
+/** The command {@code usage}. */
+@NullMarked
+final class Usage {
+  private static final Method<UsageRequest, UsageReport> STEP =
+      new Method<>("/kelvin.console.v1.Console/Usage", UsageReport.parser(), true, true);
+  private static final int ROWS = 30;
+
+  private Usage() {}
+
+  static int run(Given given, Session session) throws IOException {
+    var since = given.text("--since");
+    var request =
+        UsageRequest.newBuilder()
+            .setPrefix(
+                given.parameters().isEmpty()
+                    ? ByteString.EMPTY
+                    : ByteString.copyFrom(given.bytes(0)))
+            .setRecentSeconds(Math.max(1, Durations.positive("--since", since).toSeconds()));
+    ToLongFunction<Tally> score =
+        switch (given.text("--sort-by")) {
+          case "versions" -> Tally::getVersions;
+          case "writes" -> Tally::getRecentWrites;
+          default -> Tally::getBytes;
+        };
+    var report = count(request, session);
+    var children =
+        report.getChildrenList().stream()
+            .sorted(Comparator.comparingLong(score).reversed())
+            .limit(ROWS)
+            .toList();
+    if (session.json()) {
+      session.println(
+          new Json()
+              .bytes("prefix", report.getPrefix())
+              .always("recent_revision", report.getRecentRevision())
+              .object("total", json -> tally(json, report.getTotal()))
+              .objects("children", children, Usage::tally)
+              .objects(
+                  "largest_keys",
+                  report.getLargestKeysList(),
+                  (json, key) -> json.bytes("key", key.getKey()).always("bytes", key.getBytes()))
+              .toString());
+    } else {
+      print(report, children, since, session);
+    }
+    return Exit.OK;
+  }
+
+  private static UsageReport count(UsageRequest.Builder request, Session session) {
+    try {
+      var report = session.client().call(STEP, request.build());
+      while (report.hasNext()) {
+        session.progress(report.getTotal().getKeys() + " keys");
+        report = session.client().call(STEP, request.setFrom(report.getNext()).build());
+      }
+      return report;
+    } catch (ServerException e) {
+      if (e.code() == ServerException.UNIMPLEMENTED) {
+        throw new FailedException(
+            Exit.FAILURE,
+            "the release of "
+                + session.client().endpoint()
+                + " cannot add up its keys; upgrade the node");
+      }
+      throw e;
+    } finally {
+      session.progress("");
+    }
+  }
+
+  private static void tally(Json json, Tally tally) {
+    json.bytes("key", tally.getKey())
+        .always("keys", tally.getKeys())
+        .always("bytes", tally.getBytes())
+        .always("versions", tally.getVersions())
+        .always("recent_writes", tally.getRecentWrites());
+  }
+
+  private static void print(UsageReport report, List<Tally> children, String since, Session session)
+      throws IOException {
+    var table = new Table("SIZE", "KEYS", "VERSIONS", "WRITES", "PREFIX");
+    var others = report.getTotal().toBuilder();
+    for (var child : children) {
+      row(table, child, Keys.cell(child.getKey(), session));
+      others
+          .setKeys(others.getKeys() - child.getKeys())
+          .setBytes(others.getBytes() - child.getBytes())
+          .setVersions(others.getVersions() - child.getVersions())
+          .setRecentWrites(others.getRecentWrites() - child.getRecentWrites());
+    }
+    if (others.getVersions() > 0) {
+      row(table, others.build(), "(others)");
+    }
+    row(table, report.getTotal(), "(total)");
+    session.print(table.toString());
+    session.println(
+        report.getWholeHistory()
+            ? "WRITES are all that the history has. Its times do not go back " + since + "."
+            : "WRITES are those of the last " + since + ".");
+    if (report.getLargestKeysCount() > 0) {
+      var largest = new Table("SIZE", "LARGEST KEYS");
+      report
+          .getLargestKeysList()
+          .forEach(
+              key -> largest.row(Bytes.size(key.getBytes()), Keys.cell(key.getKey(), session)));
+      session.print("\n" + largest);
+    }
+  }
+
+  private static void row(Table table, Tally tally, String name) {
+    table.row(
+        Bytes.size(tally.getBytes()),
+        Long.toString(tally.getKeys()),
+        Long.toString(tally.getVersions()),
+        Long.toString(tally.getRecentWrites()),
+        name);
+  }
+}

@@ -1,0 +1,198 @@
+package dev.kelvin.api;
+
+import com.google.protobuf.MessageLite;
+import dev.kelvin.api.call.Answers;
+import dev.kelvin.api.call.Exchange;
+import dev.kelvin.auth.KeyRanges;
+import dev.kelvin.auth.RequestRights;
+import dev.kelvin.proto.care.StatusResponse;
+import dev.kelvin.proto.console.FolderRequest;
+import dev.kelvin.proto.console.LeasePageRequest;
+import dev.kelvin.proto.console.OverviewRequest;
+import dev.kelvin.proto.console.OverviewResponse;
+import dev.kelvin.proto.console.UsageRequest;
+import dev.kelvin.runtime.Node;
+import dev.kelvin.store.Reader;
+import dev.kelvin.store.model.Catalog;
+import dev.kelvin.store.model.Effort;
+import dev.kelvin.store.model.Outcome;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+
+/** Answers the calls of the console, each with only what its user may know. */
+@NullMarked
+public final class ConsoleRequests {
+  private final Node node;
+  private final RequestHandler requests;
+
+  public ConsoleRequests(Node node, RequestHandler requests) {
+    this.node = node;
+    this.requests = requests;
+  }
+
+  public void folder(FolderRequest request, Exchange exchange) {
+    read(
+        request,
+        exchange,
+        held ->
+            requests
+                .store()
+                .inPool(
+                    Effort.LONG,
+                    held,
+                    permitted(
+                        held,
+                        (catalog, rights) ->
+                            catalog.folder(request, rights.readable(), rights.writable()))));
+  }
+
+  public void usage(UsageRequest request, Exchange exchange) {
+    read(
+        request,
+        exchange,
+        held ->
+            requests
+                .store()
+                .inPool(
+                    Effort.LONG,
+                    held,
+                    permitted(
+                        held,
+                        (catalog, rights) ->
+                            catalog.usage(
+                                request, rights.readable(), System.currentTimeMillis()))));
+  }
+
+  public void leases(LeasePageRequest request, Exchange exchange) {
+    read(
+        request,
+        exchange,
+        held -> {
+          var work =
+              permitted(held, (catalog, rights) -> catalog.leases(request, rights.readable()));
+          if (requests.access().rights(held.caller()).readable().equals(KeyRanges.ALL)) {
+            requests.store().inPool(Effort.LONG, held, work);
+          } else {
+            requests.store().wholeInPool(held, work);
+          }
+        });
+  }
+
+  /**
+   * Runs a linearizable read when there is memory for a page, its last entry, and the key after it.
+   */
+  private void read(MessageLite request, Exchange exchange, Consumer<Exchange> action) {
+    long bytes = Catalog.PAGE_BYTES + 2L * requests.limits().maxRequestBytes();
+    requests.hold(
+        request.getSerializedSize(),
+        exchange,
+        held ->
+            requests.linearizable(
+                request,
+                held,
+                () -> requests.reserve(_ -> bytes, held, () -> action.accept(held))));
+  }
+
+  private Function<Reader, Outcome> permitted(
+      Exchange exchange, BiFunction<Catalog, RequestRights, Outcome> work) {
+    // The rights must be at least as new as the data.
+    return reader ->
+        reader.catalog(
+            catalog -> permitted(exchange, reader, rights -> work.apply(catalog, rights)));
+  }
+
+  private Outcome permitted(
+      Exchange exchange, Reader reader, Function<RequestRights, Outcome> work) {
+    var rights = requests.access().rights(exchange.caller(), reader.auth());
+    // This set is that of a deleted user or an outdated token, and not that of a user without
+    // roles.
+    return rights.readable().equals(KeyRanges.NONE)
+        ? new Outcome.Failed(rights.denial())
+        : work.apply(rights);
+  }
+
+  public void overview(OverviewRequest request, Exchange exchange) {
+    var refusal = requests.admit(exchange, true);
+    if (refusal != null) {
+      exchange.refuse(refusal);
+    } else {
+      requests.require(request, exchange, () -> survey(exchange));
+    }
+  }
+
+  private void survey(Exchange exchange) {
+    var statuses = node.statuses();
+    Runnable answer =
+        () ->
+            requests
+                .store()
+                .read(
+                    exchange,
+                    reader ->
+                        permitted(
+                            exchange, reader, rights -> describe(statuses.join(), reader, rights)));
+    var _ =
+        statuses.whenCompleteAsync(
+            (_, _) -> Answers.guarded(exchange, answer), exchange.executor());
+  }
+
+  private Outcome describe(
+      Map<Long, StatusResponse> statuses, Reader reader, RequestRights rights) {
+    boolean root = rights.state().admin(rights.client()) == null;
+    var own = statuses.getOrDefault(node.memberId(), StatusResponse.getDefaultInstance());
+    var overview =
+        OverviewResponse.newBuilder()
+            .setUser(rights.client().user())
+            .setRoot(root)
+            .setClusterId(node.clusterId())
+            .setMemberId(node.memberId())
+            .setLeader(own.getLeader())
+            .setRevision(reader.revision())
+            .setCompactRevision(reader.compactRevision())
+            .setMaxTxnOps(requests.limits().maxTxnOps())
+            .setMaxRequestBytes(requests.limits().maxRequestBytes())
+            .addAllAlarms(own.getAlarmsList());
+    for (var member : node.cluster().members()) {
+      var shown =
+          overview
+              .addMembersBuilder()
+              .setId(member.id())
+              .setName(member.name())
+              .setLearner(member.learner())
+              .addAllPeerUrls(member.peerUrls());
+      var status = statuses.get(member.id());
+      if (status != null) {
+        shown.setStatus(excerpt(status, root));
+      }
+    }
+    return new Outcome.Done(overview.build());
+  }
+
+  /** Other users than root get what etcd's call Status tells them, too. */
+  private static StatusResponse.Builder excerpt(StatusResponse status, boolean root) {
+    var excerpt =
+        StatusResponse.newBuilder()
+            .setState(status.getState())
+            .setTerm(status.getTerm())
+            .setLeader(status.getLeader())
+            .setCommitIndex(status.getCommitIndex())
+            .setAppliedIndex(status.getAppliedIndex())
+            .setStoreSize(status.getStoreSize());
+    if (root) {
+      excerpt
+          .setVersion(status.getVersion())
+          .setDiskSize(status.getDiskSize())
+          .setDiskFree(status.getDiskFree())
+          .setShortOfSpace(status.getShortOfSpace())
+          .setLogSize(status.getLogSize())
+          .setDamage(status.getDamage());
+      if (status.hasVitals()) {
+        excerpt.setVitals(status.getVitals());
+      }
+    }
+    return excerpt;
+  }
+}

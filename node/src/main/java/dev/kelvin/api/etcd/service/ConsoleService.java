@@ -1,0 +1,39 @@
+package dev.kelvin.api.etcd.service;
+
+import static dev.kelvin.api.etcd.wire.RequestParser.parse;
+
+import dev.kelvin.api.ConsoleRequests;
+import dev.kelvin.proto.console.ConsoleGrpc;
+import dev.kelvin.proto.console.FolderRequest;
+import dev.kelvin.proto.console.LeasePageRequest;
+import dev.kelvin.proto.console.OverviewRequest;
+import dev.kelvin.proto.console.UsageRequest;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.quarkus.grpc.GrpcService;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/** The service {@code kelvin.console.v1.Console}. */
+@GrpcService
+@NullMarked
+final class ConsoleService implements BindableService {
+  private final ServiceContext context;
+
+  ConsoleService(ServiceContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public ServerServiceDefinition bindService() {
+    var console = new ConsoleRequests(context.node, context.requests);
+    return context.bind(
+        ConsoleGrpc.getServiceDescriptor(),
+        Map.of(
+            "Overview", (in, call) -> console.overview(parse(OverviewRequest.parser(), in), call),
+            "Folder", (in, call) -> console.folder(parse(FolderRequest.parser(), in), call),
+            "Usage", (in, call) -> console.usage(parse(UsageRequest.parser(), in), call),
+            "Leases", (in, call) -> console.leases(parse(LeasePageRequest.parser(), in), call)),
+        Map.of());
+  }
+}

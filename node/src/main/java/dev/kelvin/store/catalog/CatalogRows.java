@@ -1,0 +1,128 @@
+package dev.kelvin.store.catalog;
+
+import com.google.protobuf.DiscardUnknownFieldsParser;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.kelvin.auth.KeyRanges;
+import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.console.FolderRequest;
+import dev.kelvin.proto.console.LeasePage;
+import dev.kelvin.proto.console.LeasePageRequest;
+import dev.kelvin.proto.console.UsageReport;
+import dev.kelvin.proto.console.UsageRequest;
+import dev.kelvin.proto.history.Mark;
+import dev.kelvin.store.model.Catalog;
+import dev.kelvin.store.model.KeyPrefix;
+import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.read.Ranges;
+import dev.kelvin.store.rocks.RowFormat;
+import dev.kelvin.store.scan.DatabaseSource;
+import dev.kelvin.store.scan.JournalRows;
+import dev.kelvin.store.scan.LeaseRows;
+import dev.kelvin.store.scan.RowIterator;
+import java.util.concurrent.TimeUnit;
+
+/** Lists what one state of a database has. */
+public final class CatalogRows implements Catalog {
+  private static final int LEASES = 25;
+  private static final int LEASE_KEYS = 5;
+
+  /** More than the 130 names of a report take. Its objects can be many times as large. */
+  private static final int MAX_REPORT_BYTES = 160 << 10;
+
+  private static final Outcome BAD_CURSOR =
+      invalid("from must be the field next of the response before");
+
+  private final DatabaseSource source;
+
+  public CatalogRows(DatabaseSource source) {
+    this.source = source;
+  }
+
+  private static Outcome invalid(String reason) {
+    return new Outcome.Failed(ApiError.invalidArgument(reason));
+  }
+
+  @Override
+  public Outcome folder(FolderRequest request, KeyRanges readable, KeyRanges writable) {
+    var refusal = Ranges.refusal(source, request.getRevision());
+    if (refusal != null) {
+      return new Outcome.Failed(refusal);
+    }
+    var prefix = request.getPrefix();
+    return new Outcome.Done(
+        new FolderPage(source, request, readable)
+            .read()
+            .setPrefixWritable(writable.contains(prefix, new KeyPrefix(prefix).end()))
+            .setKeyWritable(writable.contains(prefix))
+            .build());
+  }
+
+  @Override
+  public Outcome usage(UsageRequest request, KeyRanges readable, long nowMillis) {
+    var cursor = request.getFrom();
+    if (request.getPrefix().size() > Folder.NAME_BYTES) {
+      return invalid("the prefix must not be longer than " + Folder.NAME_BYTES + " bytes");
+    }
+    if (cursor.getReport().size() > MAX_REPORT_BYTES) {
+      return BAD_CURSOR;
+    }
+    try {
+      var before =
+          request.hasFrom()
+              ? DiscardUnknownFieldsParser.wrap(UsageReport.parser()).parseFrom(cursor.getReport())
+              : emptyReport(request, readable, nowMillis);
+      return new Outcome.Done(new UsageStep(source, readable, before, cursor).run());
+    } catch (InvalidProtocolBufferException e) {
+      return BAD_CURSOR;
+    }
+  }
+
+  private UsageReport emptyReport(UsageRequest request, KeyRanges readable, long nowMillis) {
+    var report =
+        UsageReport.newBuilder()
+            .setPrefix(UsageStep.commonFolder(source, new Folder(request.getPrefix(), readable)));
+    long recentMillis = TimeUnit.SECONDS.toMillis(request.getRecentSeconds());
+    if (recentMillis > 0
+        && new JournalRows(source).revisionAt(nowMillis - recentMillis)
+            instanceof Outcome.Done(Mark mark)) {
+      return report.setRecentRevision(mark.getPosition().getRevision()).build();
+    }
+    return report.setRecentRevision(Math.max(0, source.compact())).setWholeHistory(true).build();
+  }
+
+  /**
+   * It does not pause among the leases of others, because the next page would begin with such an
+   * ID.
+   */
+  @Override
+  public Outcome leases(LeasePageRequest request, KeyRanges readable) {
+    var page = LeasePage.newBuilder();
+    var attached = new LeaseRows(source);
+    boolean all = readable.equals(KeyRanges.ALL);
+    try (var rows = new RowIterator(source, RowFormat.after(RowFormat.LEASE), all)) {
+      for (rows.iterator.seek(RowFormat.lease(request.getFrom()));
+          rows.iterator.isValid();
+          rows.iterator.next()) {
+        var lease = RowFormat.lease(rows.iterator.key(), rows.iterator.value());
+        if (!all && !attached.areWithin(lease.id(), readable)) {
+          continue;
+        }
+        var keys = attached.firstKeys(lease.id(), LEASE_KEYS + 1);
+        if (!all && keys.isEmpty()) {
+          continue;
+        }
+        if (page.getLeasesCount() == LEASES) {
+          page.setNext(lease.id());
+          break;
+        }
+        page.addLeasesBuilder()
+            .setId(lease.id())
+            .setTtlSeconds(lease.ttl())
+            .setMoreKeys(keys.size() > LEASE_KEYS)
+            .addAllKeys(keys.stream().limit(LEASE_KEYS).map(Folder::name).toList());
+      }
+      RowIterator.check(rows.iterator);
+    }
+    return new Outcome.Done(page.build());
+  }
+}

@@ -1,0 +1,24 @@
+package dev.kelvin.store.model;
+
+import dev.kelvin.auth.KeyRanges;
+import dev.kelvin.proto.console.FolderRequest;
+import dev.kelvin.proto.console.LeasePageRequest;
+import dev.kelvin.proto.console.UsageRequest;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Lists what one state of a store has within a set of keys. The responses tell nothing of other
+ * keys.
+ */
+@NullMarked
+public interface Catalog {
+  /** A page ends with the entry that takes it beyond this size. */
+  int PAGE_BYTES = 512 << 10;
+
+  Outcome folder(FolderRequest request, KeyRanges readable, KeyRanges writable);
+
+  Outcome usage(UsageRequest request, KeyRanges readable, long nowMillis);
+
+  /** Unless all keys are readable, this can read all leases. */
+  Outcome leases(LeasePageRequest request, KeyRanges readable);
+}

@@ -1,0 +1,116 @@
+import { ClusterView } from "./cluster/view.js";
+import { problems } from "./cluster/problems.js";
+import { useSamples } from "./cluster/samples.js";
+import { FolderView } from "./keys/folder.js";
+import { KeyView } from "./keys/key.js";
+import * as api from "./shared/api.js";
+import { AppContext, useLoad } from "./shared/hooks.js";
+import { Shortcuts, onKey } from "./shared/keyboard.js";
+import { html, render, useEffect, useLayoutEffect, useState } from "./shared/preact.js";
+import { currentRoute, link } from "./shared/route.js";
+import { CallError, hasToken, logOut } from "./shared/session.js";
+import { Choice, Empty, Icon, Loading, Notice } from "./shared/widgets.js";
+import { LeasesView } from "./views/leases.js";
+import { Login } from "./views/login.js";
+import { UsageView } from "./views/usage.js";
+import { UsersView } from "./views/users.js";
+
+const THEME = "kelvin theme";
+
+/** @param {{route: import("./shared/route.js").Route}} props */
+const KeysView = ({ route }) =>
+  html`<${route.key ? KeyView : FolderView} key=${JSON.stringify(route)} route=${route} />`;
+
+const VIEWS = [
+  { name: "cluster", title: "Cluster", View: ClusterView },
+  { name: "keys", title: "Keys", View: KeysView },
+  { name: "usage", title: "Usage", View: UsageView },
+  { name: "leases", title: "Leases", View: LeasesView },
+  { name: "users", title: "Users", View: UsersView },
+];
+
+const NoView = () => html`<${Empty} title="No such page">The menu has all views.<//>`;
+
+function ThemeChoice() {
+  const [theme, setTheme] = useState(localStorage.getItem(THEME) ?? "Auto");
+  useLayoutEffect(() => {
+    localStorage.setItem(THEME, theme);
+    document.documentElement.dataset.theme = theme;
+  }, [theme]);
+  return html`<${Choice} options=${["Auto", "Light", "Dark"]} chosen=${theme} choose=${setTheme} />`;
+}
+
+function App() {
+  const [route, setRoute] = useState(currentRoute());
+  const [dialog, open] = useState(/** @type {Markup} */ (undefined));
+  const [message, notify] = useState(/** @type {Markup} */ (undefined));
+  const { data: overview, error } = useLoad(api.overview, [], 1000);
+  const samples = useSamples(overview);
+  const found = overview ? problems(overview, samples) : [];
+  const view = VIEWS.find((each) => each.name === route.view);
+  const needsLogin = error instanceof CallError && error.needsLogin;
+
+  useLayoutEffect(() => {
+    addEventListener("keydown", onKey);
+    addEventListener("hashchange", () => {
+      setRoute(currentRoute());
+      open(undefined);
+      scrollTo(0, 0);
+    });
+  }, []);
+  useEffect(() => {
+    document.title = view ? `${view.title} · Kelvin` : "Kelvin";
+  }, [view]);
+  // Another user must not see what the last one has left open.
+  useLayoutEffect(() => {
+    open(undefined);
+    notify(undefined);
+  }, [overview?.user]);
+
+  return html`<${AppContext.Provider} value=${{ overview, open, notify }}>
+    <aside>
+      <a class="brand" href=${link("cluster")}><img src="icon.svg" alt="" />Kelvin</a>
+      <nav>
+        ${VIEWS.map(
+          (
+            { name, title },
+            i,
+          ) => html`<a href=${link(name)} data-key=${i + 1} aria-current=${name === route.view ? "page" : null}>
+          <${Icon} name=${name} />${title}
+          ${name === "cluster" && found.length > 0 && html`<span class="badge ${found[0].level}" title="Problems">${found.length}</span>`}
+        </a>`,
+        )}
+      </nav>
+      <footer>
+        ${
+          overview &&
+          html`<div class="row">
+          <span class="grow">${overview.user || "Authentication is off"}</span>
+          ${hasToken() && html`<button class="plain" onClick=${logOut}>Log out</button>`}
+        </div>`
+        }
+        <button class="plain" data-key="?" onClick=${() => open(html`<${Shortcuts} />`)}>Keyboard <kbd>?</kbd></button>
+        <${ThemeChoice} />
+      </footer>
+    </aside>
+    <main class="stack" key=${overview?.user}>
+      ${
+        error &&
+        !needsLogin &&
+        html`<${Notice} level="error" title=${error.message}>
+        The console goes on asking. Every other member has a console, too.
+      <//>`
+      }
+      ${
+        overview
+          ? html`<div class="stack ${error ? "outdated" : ""}"><${view?.View ?? NoView} route=${route} samples=${samples} problems=${found} /></div>`
+          : !error && html`<${Loading} />`
+      }
+    </main>
+    ${message && html`<div class="toast row" role="status">${message}<button class="plain" aria-label="Dismiss" onClick=${() => notify(undefined)}>×</button></div>`}
+    ${dialog}
+    ${needsLogin && html`<${Login} />`}
+  <//>`;
+}
+
+render(html`<${App} />`, document.getElementById("app"));

@@ -1,0 +1,106 @@
+// Says what is wrong with a cluster. The limits are those of the alerts. Commands stand between backticks.
+import { duration, hexId, number, size } from "../shared/format.js";
+
+/** @import {Member, Overview} from "../shared/api.js" */
+/** @import {Sample} from "./samples.js" */
+/** @typedef {{level: "error" | "warning", title: string, remedy: string}} Problem */
+
+const FULL_SHARE = 0.85;
+const LAG_ENTRIES = 5000;
+const CERTIFICATE_SECONDS = 7 * 86400;
+const FREE_SPACE = "Delete keys (see Usage) and run `kelvin compact REVISION`, or enlarge the volume or the quota.";
+
+/** @type {(title: string, remedy: string) => Problem} */
+const error = (title, remedy) => ({ level: "error", title, remedy });
+/** @type {(title: string, remedy: string) => Problem} */
+const warning = (title, remedy) => ({ level: "warning", title, remedy });
+
+/** @param {Overview} overview */
+function* ofCluster({ members, leaderId, alarms }) {
+  const voters = members.filter((member) => !member.learner);
+  const running = voters.filter((member) => member.running).length;
+  const quorum = Math.floor(voters.length / 2) + 1;
+  if (!leaderId && running < quorum) {
+    yield error(
+      `No quorum: ${running} of ${voters.length} voters can be reached, and writes need ${quorum}.`,
+      "Start the missing members, or mend the network. Only if they are lost for good, run `kelvin admin recover`.",
+    );
+  } else if (!leaderId) {
+    yield error(
+      "This node knows no leader, so it cannot write.",
+      "An election takes seconds. If this lasts, check the network between the members, and their disks.",
+    );
+  } else if (running === quorum && running < voters.length) {
+    yield warning("One more failure would stop the cluster.", "Restart no other member until all are back.");
+  }
+  if (alarms.includes("NOSPACE")) {
+    yield error(
+      "The alarm NOSPACE is raised, so puts are refused.",
+      `${FREE_SPACE} Then run \`etcdctl alarm disarm\`.`,
+    );
+  }
+  if (alarms.includes("CORRUPT")) {
+    yield error(
+      "The alarm CORRUPT is raised, so writes are refused.",
+      "`etcdctl alarm list` names the member whose data differ. Replace it, then run `etcdctl alarm disarm`.",
+    );
+  }
+}
+
+/** @param {Member} member @param {Overview} overview @param {Sample[]} samples */
+function* ofMember(member, overview, samples) {
+  const { name, vitals } = member;
+  const replace = `The operator does this by itself. By hand, run \`kelvin member remove ${hexId(member.id)}\`, and let a node with an empty disk join.`;
+  if (!member.state) {
+    yield warning(
+      `${name} does not answer.`,
+      "Check its process or pod, its log, and the network to its peer port. Replace it if its disk is lost.",
+    );
+  } else if (member.state === "DAMAGED") {
+    yield error(`${name} has damaged data. ${member.damage}`, `Replace it. ${replace}`);
+  } else if (!member.running) {
+    yield warning(`${name} is ${member.state.toLowerCase()}, and serves no clients.`, "If this lasts, read its log.");
+  } else if (overview.leaderId && !member.leaderId) {
+    yield warning(`${name} hears no leader.`, "Check the network between it and the leader.");
+  } else if (member.lag > LAG_ENTRIES) {
+    yield warning(
+      `${name} is ${number(member.lag)} entries behind.`,
+      "It catches up by itself. If the lag grows, check its disk and its CPU limit.",
+    );
+  }
+  if (!vitals) return;
+  if (vitals.diskHangs)
+    yield error(`The disk of ${name} finishes no write.`, "Check its volume, or move the member to another machine.");
+  if (member.shortOfSpace) {
+    yield error(`The disk of ${name} is full: ${size(member.freeBytes)} are left.`, FREE_SPACE);
+  } else if (vitals.storeLimitBytes > 0 && member.storeBytes > FULL_SHARE * vitals.storeLimitBytes) {
+    yield warning(
+      `The store of ${name} takes ${size(member.storeBytes)} of ${size(vitals.storeLimitBytes)}.`,
+      FREE_SPACE,
+    );
+  }
+  for (const pool of vitals.pools) {
+    if (samples.slice(-60).some((sample) => sample.refusingPools.includes(`${name} ${pool.name}`))) {
+      yield warning(
+        `${name} has refused requests, because its memory for ${pool.name} was full.`,
+        `Give it more memory, or ${pool.remedy}.`,
+      );
+    }
+  }
+  for (const { port, endMillis } of vitals.certificates) {
+    const seconds = (endMillis - vitals.timeMillis) / 1000;
+    const renew = "Renew it. The node reads the new files without a restart.";
+    if (seconds <= 0) yield error(`The ${port} certificate of ${name} has expired.`, renew);
+    else if (seconds < CERTIFICATE_SECONDS)
+      yield warning(`The ${port} certificate of ${name} expires in ${duration(seconds)}.`, renew);
+  }
+}
+
+/**
+ * Errors come first.
+ * @param {Overview} overview @param {Sample[]} samples
+ */
+export const problems = (overview, samples) =>
+  [...ofCluster(overview), ...overview.members.flatMap((member) => [...ofMember(member, overview, samples)])].sort(
+    (a, b) => a.level.localeCompare(b.level),
+  );

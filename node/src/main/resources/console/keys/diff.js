@@ -1,0 +1,58 @@
+import { diffLines } from "../lib/diff/index.es6.js";
+import { asText, hexDump } from "../shared/bytes.js";
+import { count } from "../shared/format.js";
+import { html, useMemo, useState } from "../shared/preact.js";
+import { formatOf, indentJson } from "./syntax.js";
+
+/** @import {Change} from "../shared/api.js" */
+
+const CONTEXT_LINES = 3;
+const CHANGED_LINES = 500;
+
+/** @param {string[]} values */
+function comparable(values) {
+  const formats = values.filter(Boolean).map(formatOf);
+  if (formats.includes("Hex")) return values.map(hexDump);
+  const texts = values.map((value) => asText(value) ?? "");
+  const indented = formats.every((format) => format === "JSON") ? texts.map(indentJson) : texts;
+  return indented[0] === indented[1] ? texts : indented;
+}
+
+/** @param {DiffPart} part */
+function block({ value, added, removed }) {
+  const lines = value
+    .replace(/\n$/, "")
+    .split("\n")
+    .map((line) => `${added ? "+" : removed ? "-" : " "} ${line}`);
+  const kept = added || removed ? CHANGED_LINES : CONTEXT_LINES;
+  const hidden = lines.length - 2 * kept;
+  if (hidden > 1) lines.splice(kept, hidden, `  … ${count(hidden, "line")} …`);
+  return value && html`<div class=${added ? "good" : removed ? "error" : ""}>${lines.join("\n")}</div>`;
+}
+
+/** @param {{before?: string, after?: string}} props */
+export const Diff = ({ before = "", after = "" }) =>
+  useMemo(() => {
+    if (before === after) return html`<p class="muted">The value is ${before ? "the same" : "empty"}.</p>`;
+    const [old, next] = comparable([before, after]);
+    const parts = diffLines(old, next, { maxEditLength: CHANGED_LINES }) ?? [
+      { value: old, removed: true },
+      { value: next, added: true },
+    ];
+    return html`<pre class="diff">${parts.map(block)}</pre>`;
+  }, [before, after]);
+
+/** @param {Change} change */
+export const actionOf = ({ before, after }) => (!after ? "delete" : before ? "update" : "create");
+
+/**
+ * A line that opens to the difference.
+ * @param {{change: Change, action?: ReturnType<typeof actionOf>, expanded?: boolean, footer?: Markup, children: Markup}} props
+ */
+export function ChangeRow({ change, action = actionOf(change), expanded = false, footer, children }) {
+  const [open, setOpen] = useState(expanded);
+  return html`<details open=${open} onToggle=${(/** @type {EventOf<HTMLDetailsElement>} */ event) => setOpen(event.currentTarget.open)}>
+    <summary class="row"><span class="badge action ${{ create: "good", update: "info", delete: "error" }[action]}">${action}</span>${children}</summary>
+    ${open && html`<div class="stack tight"><${Diff} before=${change.before?.value} after=${change.after?.value} />${footer}</div>`}
+  </details>`;
+}

@@ -1,0 +1,80 @@
+import * as api from "../shared/api.js";
+import { asText, encode, parseHex, parseKey, showKey, toHex } from "../shared/bytes.js";
+import { useApp } from "../shared/hooks.js";
+import { html, useState } from "../shared/preact.js";
+import { go } from "../shared/route.js";
+import { Choice, Dialog, Failure, Field, Name } from "../shared/widgets.js";
+import { Diff } from "./diff.js";
+import { FORMATS, formatOf, syntaxError } from "./syntax.js";
+import { undoable } from "./undo.js";
+
+/** @typedef {{format: string, text: string, lineEnd: string}} Draft */
+
+/** @param {Draft} draft */
+const valueOf = ({ format, text, lineEnd }) =>
+  format === "Hex" ? parseHex(text) : encode(text.replaceAll("\n", lineEnd));
+
+/**
+ * A text field turns all line ends into \n. A value that would not come back as it is can only be edited in hex.
+ * @param {string} value @param {string} format @returns {Draft}
+ */
+function draftOf(value, format) {
+  const draft = {
+    format,
+    text: asText(value)?.replace(/\r\n?/g, "\n") ?? "",
+    lineEnd: value.includes("\r\n") ? "\r\n" : "\n",
+  };
+  return format !== "Hex" && valueOf(draft) === value ? draft : { ...draft, format: "Hex", text: toHex(value) };
+}
+
+/** @param {{name: string, entry?: api.Entry}} props without an entry, the name is the beginning of a new key */
+export function Editor({ name, entry }) {
+  const { notify } = useApp();
+  const [draft, setDraft] = useState(() => draftOf(entry?.value ?? "", formatOf(entry?.value ?? "")));
+  const [formatError, setFormatError] = useState(/** @type {unknown} */ (undefined));
+  // The version that a write may replace. After a conflict, it is the one that the user was shown.
+  const [base, setBase] = useState(entry);
+  const conflict = base !== entry;
+
+  /** @param {string} format */
+  function switchTo(format) {
+    try {
+      const next = draftOf(valueOf(draft), format);
+      if (next.format !== format) throw new Error("A text field would change these bytes. Edit them in hex.");
+      setDraft(next);
+      setFormatError(undefined);
+    } catch (error) {
+      setFormatError(error);
+    }
+  }
+
+  /** @param {Record<string, string>} fields */
+  async function save(fields) {
+    const key = entry?.key ?? parseKey(fields.key);
+    const mistake = syntaxError(draft.text, draft.format);
+    if (mistake) throw new Error(`${mistake} Choose Text to save it as it is.`);
+    const revision = await api.commit([
+      { key, before: base, after: { value: valueOf(draft), lease: base?.lease ?? "" } },
+    ]);
+    if (!revision) {
+      if (!entry) throw new Error("This key exists already. Nothing was saved.");
+      const current = await api.entryAt(key, 0);
+      setBase(current);
+      throw new Error(`Somebody else has ${current ? "changed" : "deleted"} this key. Nothing was saved.`);
+    }
+    notify(undoable(`Saved as revision ${revision}.`, { key }, revision));
+    go("keys", { key });
+  }
+
+  return html`<${Dialog} wide title=${entry ? html`Edit <${Name} of=${name} />` : "New key"} danger=${conflict} verb=${conflict ? "Overwrite" : "Save"} action=${save}>
+    ${!entry && html`<${Field} label="Key" class="name" name="key" required defaultValue=${showKey(name)} hint=${"A slash makes a folder. \\xff stands for one byte."} />`}
+    <div class="row">
+      <${Choice} options=${FORMATS} chosen=${draft.format} choose=${switchTo} />
+      <span class="muted">${base?.lease && "The key keeps its lease."}</span>
+    </div>
+    <${Failure} error=${formatError} />
+    <textarea aria-label="Value" rows=${conflict ? 8 : 14} spellcheck=${false} autofocus=${Boolean(entry)} value=${draft.text}
+      onInput=${(/** @type {EventOf<HTMLTextAreaElement>} */ event) => setDraft({ ...draft, text: event.currentTarget.value })} />
+    ${conflict && html`<h2>What has changed since you began</h2><${Diff} before=${entry?.value} after=${base?.value} />`}
+  <//>`;
+}

@@ -1,0 +1,52 @@
+import * as api from "../shared/api.js";
+import { count, time } from "../shared/format.js";
+import { useApp, useLoad } from "../shared/hooks.js";
+import { html } from "../shared/preact.js";
+import { go, link } from "../shared/route.js";
+import { Dialog, Field, Loading, Name, Notice, Table, loaded } from "../shared/widgets.js";
+import { UndoButton } from "./undo.js";
+
+/** @param {{scope: import("./plan.js").Scope, at: number, timeMillis?: number, writable?: boolean}} props */
+export const PastNotice = ({ scope, at, timeMillis, writable }) =>
+  at > 0 &&
+  html`<${Notice} level="warning" title="This is the past" action=${html`
+    ${writable && html`<${UndoButton} scope=${scope} revision=${at}>Restore this state<//>`}
+    <a class="button" href=${link("keys", scope)}>Back to now</a>`}>
+    Revision ${at}${timeMillis ? `, of ${time(timeMillis)}` : ""}.
+  <//>`;
+
+/** @param {{prefix: string, writable?: boolean}} props */
+export function FolderHistory({ prefix, writable }) {
+  const { compactRevision, revision } = useApp().overview;
+  const usage = useLoad((/** @type {(partial: api.Usage) => void} */ progress) => api.usage(prefix, 0, progress), []);
+  /** @param {Record<string, string>} fields */
+  async function show(fields) {
+    if (!fields.revision === !fields.time) throw new Error("Give either a revision or a time.");
+    go("keys", { prefix, at: Number(fields.revision) || (await api.revisionAt(Date.parse(fields.time))) });
+  }
+  return html`<${Dialog} wide title=${html`History of ${prefix ? html`<${Name} of=${prefix} />` : "all keys"}`} verb="Show" action=${show}>
+    <div class="columns">
+      <${Field} label="At a revision" name="revision" type="number" min=${compactRevision || 1} hint="The history has ${compactRevision || 1} to ${revision}." />
+      <${Field} label="At a time" name="time" type="datetime-local" step="1" hint="In the time zone ${Intl.DateTimeFormat().resolvedOptions().timeZone}." />
+    </div>
+    ${loaded(usage, ({ complete, total, revisions }) => {
+      if (!complete)
+        return html`<${Loading} text="Looking for the latest changes among ${count(total.versions, "version")}…" />`;
+      if (!revisions.length) return html`<p class="muted">The history has no change of these keys.</p>`;
+      return html`<${Table} head=${html`<th>Revision</th><th>Time</th><th class="main">Latest changes</th><th />`}>
+        ${revisions.map(
+          ({ revision, timeMillis, firstKey, puts, deletions }) => html`<tr>
+          <td><a href=${link("keys", { prefix, at: revision })}>${revision}</a></td>
+          <td>${time(timeMillis)}</td>
+          <td><div class="row">
+            ${puts > 0 && html`<span class="badge info">${count(puts, "put")}</span>`}
+            ${deletions > 0 && html`<span class="badge error">${count(deletions, "deletion")}</span>`}
+            <span><${Name} of=${firstKey} />${puts + deletions > 1 && ", …"}</span>
+          </div></td>
+          <td>${writable && html`<${UndoButton} plain scope=${{ prefix }} revision=${revision - 1}>Undo from here<//>`}</td>
+        </tr>`,
+        )}
+      <//>`;
+    })}
+  <//>`;
+}

@@ -1,0 +1,226 @@
+// Decodes responses. The gateway sends numbers as text, and leaves out all that is 0 or empty. IDs stay text.
+import { call, write } from "./session.js";
+
+/** @typedef {Awaited<ReturnType<typeof overview>>} Overview */
+/** @typedef {Overview["members"][number]} Member */
+/** @typedef {ReturnType<typeof vitals>} Vitals */
+/** @typedef {ReturnType<typeof entry>} Entry */
+/** @typedef {ReturnType<typeof tally>} Tally */
+/** @typedef {ReturnType<typeof usageReport>} Usage */
+
+/** @type {(field: Json) => number} */
+const number = (field) => Number(field ?? 0);
+/** @type {(field: Json) => string} */
+const text = (field) => field ?? "";
+/** @type {(field: Json) => string} */
+const bytes = (field) => atob(field ?? "");
+/** @type {(field: Json) => Json[]} */
+const list = (field) => field ?? [];
+
+/** @param {Json} json */
+const buckets = (json) =>
+  list(json).map((bucket) => ({ boundMillis: number(bucket.bound_micros) / 1000, count: number(bucket.count) }));
+
+/** @param {Json} json */
+const vitals = (json) => ({
+  timeMillis: number(json.time_millis),
+  reads: number(json.reads),
+  writes: number(json.writes),
+  calls: buckets(json.call_durations),
+  syncs: buckets(json.sync_durations),
+  pools: list(json.pools).map((pool) => ({
+    name: text(pool.name),
+    usedBytes: number(pool.used_bytes),
+    limitBytes: number(pool.limit_bytes),
+    refusals: number(pool.refusals),
+    remedy: text(pool.remedy),
+  })),
+  certificates: ["client", "peer"]
+    .map((port) => ({ port, endMillis: number(json[`${port}_certificate_end_millis`]) }))
+    .filter((each) => each.endMillis),
+  storeLimitBytes: number(json.store_limit_bytes),
+  diskHangs: Boolean(json.disk_hangs),
+  watches: number(json.watches),
+  leases: number(json.leases),
+});
+
+export async function overview() {
+  const json = await call("console/overview");
+  const committed = Math.max(0, ...list(json.members).map((member) => number(member.status?.commit_index)));
+  return {
+    user: text(json.user),
+    root: Boolean(json.root),
+    clusterId: text(json.cluster_id),
+    memberId: text(json.member_id),
+    leaderId: text(json.leader),
+    revision: number(json.revision),
+    compactRevision: number(json.compact_revision),
+    maxTxnOps: number(json.max_txn_ops),
+    maxRequestBytes: number(json.max_request_bytes),
+    alarms: list(json.alarms).map((alarm) => text(alarm.type)),
+    members: list(json.members)
+      .map(({ status = {}, ...member }) => ({
+        id: text(member.id),
+        name: text(member.name ?? member.peer_urls?.[0]),
+        learner: Boolean(member.learner),
+        peerUrl: text(member.peer_urls?.[0]),
+        /** Empty if it does not answer. */
+        state: text(status.state),
+        running: ["VOTER", "LEARNER"].includes(status.state),
+        leaderId: text(status.leader),
+        term: number(status.term),
+        lag: committed - number(status.applied_index),
+        version: text(status.version),
+        damage: text(status.damage),
+        storeBytes: number(status.store_size),
+        logBytes: number(status.log_size),
+        diskBytes: number(status.disk_size),
+        freeBytes: number(status.disk_free),
+        shortOfSpace: Boolean(status.short_of_space),
+        vitals: status.vitals ? vitals(status.vitals) : undefined,
+      }))
+      .sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true })),
+  };
+}
+
+/**
+ * A folder, or a version of a key. That of a deletion has the version 0.
+ * @param {Json} json
+ */
+const entry = (json) => ({
+  key: bytes(json.key),
+  folder: Boolean(json.folder),
+  value: bytes(json.value),
+  valueBytes: number(json.value_bytes),
+  revision: number(json.mod_revision),
+  version: number(json.version),
+  lease: text(json.lease),
+  timeMillis: number(json.time_millis),
+});
+
+/** @param {string} prefix @param {{from?: string, revision?: number, limit?: number, recursive?: boolean}} options */
+export async function folder(prefix, options) {
+  const json = await call("console/folder", { ...options, prefix: btoa(prefix), from: btoa(options.from ?? "") });
+  return {
+    entries: list(json.entries).map(entry),
+    next: bytes(json.next),
+    revision: number(json.revision),
+    timeMillis: number(json.time_millis),
+    prefixWritable: Boolean(json.prefix_writable),
+    keyWritable: Boolean(json.key_writable),
+  };
+}
+
+/** @param {string} key @param {number} revision 0 for the current one */
+export const entryAt = async (key, revision) =>
+  list((await call("kv/range", { key: btoa(key), revision })).kvs)
+    .map(entry)
+    .at(0);
+
+/**
+ * The newest versions that are not after a revision.
+ * @param {string} key @param {number} revision @param {number} limit
+ */
+export async function versions(key, revision, limit) {
+  const json = await call("history/versions", { key: btoa(key), before_revision: revision + 1, limit });
+  return { versions: list(json.versions).map((each) => entry({ ...each, ...each.kv })), more: Boolean(json.more) };
+}
+
+/** @param {number} timeMillis */
+export const revisionAt = async (timeMillis) =>
+  number((await call("history/revision", { time_millis: timeMillis })).position?.revision);
+
+/** @param {Json} json */
+const tally = (json = {}) => ({
+  key: bytes(json.key),
+  keys: number(json.keys),
+  bytes: number(json.bytes),
+  versions: number(json.versions),
+  writes: number(json.recent_writes),
+});
+
+/** @param {Json} json */
+const usageReport = (json) => ({
+  prefix: bytes(json.prefix),
+  complete: !json.next,
+  wholeHistory: Boolean(json.whole_history),
+  total: tally(json.total),
+  children: list(json.children).map(tally),
+  largestKeys: list(json.largest_keys).map(tally),
+  revisions: list(json.revisions).map((each) => ({
+    revision: number(each.revision),
+    timeMillis: number(each.time_millis),
+    firstKey: bytes(each.first_key),
+    puts: number(each.puts),
+    deletions: number(each.deletions),
+  })),
+});
+
+/** @param {string} prefix @param {number} recentSeconds @param {(partial: Usage) => void} progress */
+export async function usage(prefix, recentSeconds, progress) {
+  let json = await call("console/usage", { prefix: btoa(prefix), recent_seconds: recentSeconds });
+  while (json.next) {
+    progress(usageReport(json));
+    json = await call("console/usage", { from: json.next });
+  }
+  return usageReport(json);
+}
+
+/**
+ * Negative if the lease has ended.
+ * @param {string} id
+ */
+export const secondsLeft = async (id) => number((await call("lease/timetolive", { ID: id })).TTL);
+
+/** @param {string} id */
+export const leaseKeys = async (id) => list((await call("lease/timetolive", { ID: id, keys: true })).keys).map(bytes);
+
+/** @param {string} from */
+export async function leases(from) {
+  const json = await call("console/leases", { from });
+  const found = list(json.leases).map(async (lease) => ({
+    id: text(lease.id),
+    ttlSeconds: number(lease.ttl_seconds),
+    leftSeconds: await secondsLeft(lease.id),
+    keys: list(lease.keys).map(bytes),
+    moreKeys: Boolean(lease.more_keys),
+  }));
+  return { leases: await Promise.all(found), next: text(json.next) };
+}
+
+/** @param {"user" | "role"} kind */
+export const names = async (kind) => list((await call(`auth/${kind}/list`))[`${kind}s`]).map(text);
+
+/** @param {string} name */
+export const rolesOf = async (name) => list((await call("auth/user/get", { name })).roles).map(text);
+
+/** @param {string} role */
+export const permissions = async (role) =>
+  list((await call("auth/role/get", { role })).perm).map((each) => ({
+    type: text(each.permType ?? "READ"),
+    key: bytes(each.key),
+    end: bytes(each.range_end),
+  }));
+
+/**
+ * @typedef {object} Change
+ * @property {string} key
+ * @property {Entry} [before] what the key must still be; none if it must not exist
+ * @property {{value: string, lease: string}} [after] none to delete it
+ */
+
+/**
+ * Makes all changes or none. Returns their revision, or 0 if one of the keys is not as it was before.
+ * @param {Change[]} changes
+ */
+export async function commit(changes) {
+  const json = await write("kv/txn", {
+    compare: changes.map(({ key, before }) => ({ key: btoa(key), target: "MOD", mod_revision: before?.revision ?? 0 })),
+    success: changes.map(({ key, before, after }) => {
+      if (!after) return { request_delete_range: { key: btoa(key) } };
+      const lease = after.lease && (after.lease === before?.lease ? { ignore_lease: true } : { lease: after.lease });
+      return { request_put: { key: btoa(key), value: btoa(after.value), ...lease } };
+    }),
+  });
+  return json.succeeded ? number(json.header.revision) : 0;
+}

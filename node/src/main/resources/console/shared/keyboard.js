@@ -1,0 +1,45 @@
+import { html } from "./preact.js";
+import { Dialog } from "./widgets.js";
+
+const SHORTCUTS = [
+  ["1 … 5", "Open a view"],
+  ["j k", "Go to the next or the previous row"],
+  ["/", "Type a prefix"],
+  ["u", "Go up one folder"],
+  ["]", "Next page"],
+  ["n", "New key"],
+  ["e", "Edit the key"],
+  ["h", "History of the folder"],
+  ["Ctrl Enter", "Save"],
+  ["Esc", "Close a dialog"],
+];
+
+export const Shortcuts = () => html`<${Dialog} title="Keyboard">
+  <table>${SHORTCUTS.map(([keys, effect]) => html`<tr><td><kbd>${keys}</kbd></td><td>${effect}</td></tr>`)}</table>
+<//>`;
+
+/**
+ * An element names its shortcut in the attribute data-key.
+ * @param {KeyboardEvent} event
+ */
+export function onKey(event) {
+  const field = event.target instanceof Element && event.target.closest("input, textarea, select");
+  // With Alt, Ctrl types characters on many keyboards.
+  const command = event.metaKey || (event.ctrlKey && !event.altKey);
+  if (field instanceof HTMLElement) {
+    if (command && event.key === "Enter") field.closest("form")?.requestSubmit();
+    if (event.key === "Escape") field.blur();
+    return;
+  }
+  if (command || document.querySelector("dialog")) return;
+  const step = { j: 1, k: -1 }[event.key];
+  const rows = [...document.querySelectorAll("main td:first-child a, main summary")];
+  const target = step
+    ? rows[rows.findIndex((row) => row === event.target) + step]
+    : document.querySelector(`[data-key="${CSS.escape(event.key)}"]`);
+  if (target instanceof HTMLElement) {
+    event.preventDefault();
+    target.focus();
+    if (!step) target.click();
+  }
+}

@@ -1,0 +1,1 @@
+export * from "../lib/htm/standalone.module.js";

@@ -1,0 +1,96 @@
+// Calls the JSON gateway as the user who has logged in. No cookie is used, so no other page can act as this user.
+
+const TOKEN = `kelvin token for ${location.pathname}`;
+const TIMEOUT_MILLIS = 30_000;
+const UNAVAILABLE = 14;
+
+/** Fires "change" after a write or a login. */
+export const changes = new EventTarget();
+
+export class CallError extends Error {
+  /** @param {number} code that of gRPC @param {string} text */
+  constructor(code, text) {
+    super(
+      text
+        .replace(/^(etcdserver|kelvin): (mvcc: )?/, "")
+        .replace(/^./, (first) => first.toUpperCase())
+        .replace(/\.?$/, "."),
+    );
+    this.code = code;
+    this.needsLogin = /user name is empty|invalid auth token|revision of auth store is old/.test(text);
+  }
+}
+
+/**
+ * Only in memory, for a new token when the last one has ended.
+ * @type {{name: string, password: string} | undefined}
+ */
+let credentials;
+
+/** @param {string} path @param {object} request @param {string | null} token @returns {Promise<Json>} */
+async function post(path, request, token) {
+  let response, body;
+  try {
+    response = await fetch(`../v3/${path}`, {
+      method: "POST",
+      headers: token ? { Authorization: token } : {},
+      body: JSON.stringify(request),
+      signal: AbortSignal.timeout(TIMEOUT_MILLIS),
+    });
+    body = await response.json();
+  } catch {
+    throw new CallError(UNAVAILABLE, `the node does not answer${response ? ` (HTTP status ${response.status})` : ""}`);
+  }
+  if (!response.ok)
+    throw new CallError(body.code ?? UNAVAILABLE, body.message ?? body.detail ?? `HTTP status ${response.status}`);
+  return body;
+}
+
+/** @param {{name: string, password: string}} user */
+async function renewToken(user) {
+  sessionStorage.setItem(TOKEN, (await post("auth/authenticate", user, null)).token);
+}
+
+/** @param {string} name @param {string} password */
+export async function logIn(name, password) {
+  await renewToken({ name, password });
+  credentials = { name, password };
+  changes.dispatchEvent(new Event("change"));
+}
+
+/** Without a token, a proxy may have logged in. */
+export const hasToken = () => sessionStorage.getItem(TOKEN) !== null;
+
+export function logOut() {
+  credentials = undefined;
+  sessionStorage.removeItem(TOKEN);
+  location.reload();
+}
+
+/** @param {string} path @param {object} request */
+export async function call(path, request = {}) {
+  try {
+    return await post(path, request, sessionStorage.getItem(TOKEN));
+  } catch (error) {
+    if (!(error instanceof CallError && error.needsLogin && credentials)) throw error;
+    await renewToken(credentials).catch((refusal) => {
+      if (refusal.code === UNAVAILABLE) throw refusal;
+      credentials = undefined;
+      throw error;
+    });
+    return post(path, request, sessionStorage.getItem(TOKEN));
+  }
+}
+
+/** @param {string} path @param {object} request */
+export async function write(path, request) {
+  try {
+    return await call(path, request);
+  } catch (error) {
+    if (error instanceof CallError && error.code === UNAVAILABLE)
+      error.message += " The change may have been made nevertheless.";
+    throw error;
+  } finally {
+    changes.dispatchEvent(new Event("change"));
+  }
+}

@@ -1,0 +1,140 @@
+import { showKey } from "./bytes.js";
+import { useApp, useSubmit } from "./hooks.js";
+import { html, useLayoutEffect, useRef } from "./preact.js";
+import { link } from "./route.js";
+
+/** The node cuts keys in summaries at this length. */
+const NAME_BYTES = 1024;
+
+const ICONS = {
+  cluster: "M4 4h16v6H4zM4 14h16v6H4zM8 7h.01M8 17h.01",
+  keys: "M3 6a1 1 0 0 1 1-1h5l2 3h9a1 1 0 0 1 1 1v9a1 1 0 0 1-1 1H4a1 1 0 0 1-1-1z",
+  key: "M6 3h8l4 4v14H6zM9 12h6M9 16h6",
+  usage: "M5 20v-7M12 20V4M19 20V9",
+  leases: "M12 3a9 9 0 1 0 .01 0M12 7v5l3 2",
+  users: "M12 4a4 4 0 1 0 .01 0M4 21c0-8 16-8 16 0",
+};
+
+/** @param {{name: keyof ICONS}} props */
+export const Icon = ({ name }) =>
+  html`<svg class="icon" viewBox="0 0 24 24" aria-hidden="true"><path d=${ICONS[name]} /></svg>`;
+
+/** @param {{of: string}} props */
+export const Name = ({ of }) =>
+  html`<bdi class="name" dir="ltr">${showKey(of.slice(0, NAME_BYTES))}${of.length >= NAME_BYTES && "…"}</bdi>`;
+
+/**
+ * For a key of a summary. One that was cut leads to all keys that begin like it.
+ * @param {{to: string}} props
+ */
+export const KeyLink = ({ to }) =>
+  html`<a href=${link("keys", to.length === NAME_BYTES ? { prefix: to } : { key: to })}><${Name} of=${to} /></a>`;
+
+/** @param {{path: string, href: (prefix: string) => string}} props */
+export function Crumbs({ path, href }) {
+  const parts = [...path.slice(0, NAME_BYTES).matchAll(/[^/]*\/|[^/]+/g)];
+  return html`<h1 class="crumbs">
+    <a href=${href("")} data-key=${parts.length === 1 ? "u" : null}>All keys</a>
+    ${parts.map(({ 0: part, index }, i) =>
+      i === parts.length - 1
+        ? html`<${Name} of=${path.slice(index)} />`
+        : html`<a href=${href(path.slice(0, index) + part)} data-key=${i === parts.length - 2 ? "u" : null}><${Name} of=${part} /></a>`,
+    )}
+  </h1>`;
+}
+
+/** @param {{level?: "good" | "info" | "warning" | "error", title?: string, action?: Markup, children?: Markup}} props */
+export const Notice = ({ level = "info", title, action, children }) => html`
+  <div class="notice ${level}" role=${level === "error" ? "alert" : "status"}>
+    <div>${title && html`<strong>${title}</strong>`}${children}</div>
+    ${action}
+  </div>`;
+
+/** @param {{error: unknown, retry?: () => void}} props */
+export const Failure = ({ error, retry }) =>
+  error instanceof Error &&
+  html`<${Notice} level="error" action=${retry && html`<button type="button" onClick=${retry}>Try again</button>`}>${error.message}<//>`;
+
+export const Loading = ({ text = "Loading…" }) => html`<p class="loading" role="status">${text}</p>`;
+
+/** @param {{title: string, children: Markup}} props */
+export const Empty = ({ title, children }) => html`<div class="card empty"><h2>${title}</h2><p>${children}</p></div>`;
+
+/**
+ * Shows the result of useLoad. After an error, the last data stay in sight.
+ * @template T
+ * @param {{data?: T, error?: Error, reload: () => void}} state
+ * @param {(data: T) => Markup} show
+ */
+export const loaded = ({ data, error, reload }, show) => html`
+  <${Failure} error=${error} retry=${reload} />
+  ${data === undefined ? !error && html`<${Loading} />` : show(data)}`;
+
+/** @param {{part: number, whole: number, warns?: boolean}} props */
+export function Bar({ part, whole, warns }) {
+  const share = whole > 0 ? Math.min(1, part / whole) : 0;
+  return html`<div class="bar ${warns && share > 0.85 ? "warning" : ""}"><div style=${{ width: `${100 * share}%` }} /></div>`;
+}
+
+/** @param {{facts: Record<string, Markup>}} props those that are false are left out */
+export const Facts = ({ facts }) => html`<dl class="card facts">
+  ${Object.entries(facts).map(([name, value]) => value !== false && html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}
+</dl>`;
+
+/** @param {{head: Markup, children: Markup}} props */
+export const Table = ({ head, children }) =>
+  html`<div class="card table"><table><thead><tr>${head}</tr></thead><tbody>${children}</tbody></table></div>`;
+
+/** @param {{from: string, next: string, href: (from: string) => string}} props */
+export const Pager = ({ from, next, href }) =>
+  (from || next) &&
+  html`<div class="row end">
+    ${from && html`<a class="button" href=${href("")}>First page</a>`}
+    ${next && html`<a class="button" href=${href(next)} data-key="]">Next page</a>`}
+  </div>`;
+
+/** @param {{options: string[], chosen: string, choose: (option: string) => void}} props */
+export const Choice = ({ options, chosen, choose }) => html`<div class="choice" role="group">
+  ${options.map((option) => html`<button type="button" aria-pressed=${String(option === chosen)} onClick=${() => choose(option)}>${option}</button>`)}
+</div>`;
+
+/** @param {{label: string, hint?: string}} props the others are those of the input */
+export const Field = ({ label, hint, ...input }) => html`
+  <label class="field">${label}<input autocomplete="off" spellcheck=${false} ...${input} />${hint && html`<small>${hint}</small>`}</label>`;
+
+/** Returns the reference for a dialog that is open as long as it exists. */
+export function useModal() {
+  const dialog = useRef(/** @type {HTMLDialogElement | null} */ (null));
+  useLayoutEffect(() => {
+    const element = dialog.current;
+    const opener = document.activeElement;
+    element?.showModal();
+    return () => queueMicrotask(() => opener instanceof HTMLElement && opener.focus());
+  }, []);
+  return dialog;
+}
+
+/**
+ * A form that closes when its action has succeeded.
+ * @param {{title: Markup, verb?: string, action?: (fields: Record<string, string>) => unknown, danger?: boolean, wide?: boolean, children: Markup}} props
+ */
+export function Dialog({ title, verb, action, danger, wide, children }) {
+  const { open } = useApp();
+  const { busy, error, submit } = useSubmit(async (fields) => {
+    if (!verb) return;
+    await action?.(fields);
+    open();
+  });
+  const keep = (/** @type {Event} */ event) => busy && event.preventDefault();
+  return html`<dialog ref=${useModal()} class=${wide ? "wide" : ""} aria-labelledby="dialog-title" onCancel=${keep} onClose=${() => open()}>
+    <form class="stack" onSubmit=${submit}>
+      <h2 id="dialog-title">${title}</h2>
+      ${children}
+      <${Failure} error=${error} />
+      <div class="row end">
+        <button type="button" disabled=${busy} onClick=${() => open()}>${verb ? "Cancel" : "Close"}</button>
+        ${verb && html`<button class=${danger ? "primary danger" : "primary"} disabled=${busy}>${verb}</button>`}
+      </div>
+    </form>
+  </dialog>`;
+}
