@@ -35,7 +35,7 @@ VERSION ?=
 
 .DEFAULT_GOAL := help
 .PHONY: help run test test-slow test-packages compatibility soak sim chaos differential fuzz bench image package install \
-  charts release e2e manifests format clean jdk
+  charts release e2e manifests references format clean jdk
 
 help: ## lists the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -129,6 +129,9 @@ e2e: jdk ## tests on a real Kubernetes: K3s in Docker, or KUBECONFIG with E2E_KU
 
 manifests: ## writes deploy/kelvin-operator.yaml, and the copy of crds/ in the chart (needs helm)
 	@bin/manifests
+
+references: jdk ## writes docs/reference/ from the options of the node and from crds/, and checks the manual
+	$(RUN_TESTS) -pl node -am test -Dtest=ManualTest -Dkelvin.references.rewrite=true
 
 format: jdk ## formats the sources
 	@$(MVN) spotless:apply

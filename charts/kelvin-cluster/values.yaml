@@ -53,7 +53,7 @@ storage:
 # auth: {enabled: true}
 # backup:
 #   target: {url: s3://backups/demo, region: eu-central-1, secretName: bucket}
-# To create the cluster from a snapshot in a volume, see docs/kubernetes.md:
+# To create the cluster from a snapshot in a volume, see docs/snapshots.md:
 # bootstrap:
 #   fromSnapshot: {claimName: backups, path: monday.db}
 # metrics:
