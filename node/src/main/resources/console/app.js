@@ -54,7 +54,6 @@ function App() {
     addEventListener("keydown", onKey);
     addEventListener("hashchange", () => {
       setRoute(currentRoute());
-      open(undefined);
       scrollTo(0, 0);
     });
   }, []);
@@ -98,7 +97,8 @@ function App() {
         error &&
         !needsLogin &&
         html`<${Notice} level="error" title=${error.message}>
-        The console goes on asking. Every other member has a console, too.
+        The console goes on asking. Every other member has a console, too.${" "}
+        ${!overview && html`A login needs a quorum. Without one, use <code>kelvin admin status</code> or <code>kubectl kelvin status</code>.`}
       <//>`
       }
       ${

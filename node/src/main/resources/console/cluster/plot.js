@@ -7,7 +7,7 @@ const HEIGHT = 150;
 const COLORS = ["#3b8bf6", "#e8890c"];
 const AXIS = {
   stroke: "#7f8b9c",
-  font: "11px system-ui",
+  font: "11px Inter, system-ui",
   ticks: { show: false },
   grid: { stroke: "#7f8b9c26", width: 1 },
 };
@@ -39,6 +39,7 @@ export function Plot({ title, unit, times, lines }) {
       {
         width: element.clientWidth,
         height: HEIGHT,
+        padding: [12, 8, 0, 0],
         legend: { show: false },
         cursor: { y: false, drag: { x: false } },
         hooks: { setCursor: [(/** @type {uPlot} */ self) => setPointed(self.cursor.idx)] },

@@ -1,4 +1,4 @@
-// Says what is wrong with a cluster. The limits are those of the alerts. Commands stand between backticks.
+// Says what is wrong with a cluster. Commands stand between backticks.
 import { duration, hexId, number, size } from "../shared/format.js";
 
 /** @import {Member, Overview} from "../shared/api.js" */
@@ -8,22 +8,23 @@ import { duration, hexId, number, size } from "../shared/format.js";
 const FULL_SHARE = 0.85;
 const LAG_ENTRIES = 5000;
 const CERTIFICATE_SECONDS = 7 * 86400;
-const FREE_SPACE = "Delete keys (see Usage) and run `kelvin compact REVISION`, or enlarge the volume or the quota.";
+const SLOW_SYNC_MILLIS = 500;
+const FREE_SPACE = "Delete keys (see Usage), and run `kelvin compact REVISION` and `etcdctl defrag --cluster`.";
 
 /** @type {(title: string, remedy: string) => Problem} */
 const error = (title, remedy) => ({ level: "error", title, remedy });
 /** @type {(title: string, remedy: string) => Problem} */
 const warning = (title, remedy) => ({ level: "warning", title, remedy });
 
-/** @param {Overview} overview */
-function* ofCluster({ members, leaderId, alarms }) {
+/** @param {Overview} overview @param {Sample[]} samples */
+function* ofCluster({ members, leaderId, alarms }, samples) {
   const voters = members.filter((member) => !member.learner);
   const running = voters.filter((member) => member.running).length;
   const quorum = Math.floor(voters.length / 2) + 1;
   if (!leaderId && running < quorum) {
     yield error(
       `No quorum: ${running} of ${voters.length} voters can be reached, and writes need ${quorum}.`,
-      "Start the missing members, or mend the network. Only if they are lost for good, run `kelvin admin recover`.",
+      "Start the missing members, or mend the network. Only if they are lost for good, follow “Quorum lost for good” in the manual.",
     );
   } else if (!leaderId) {
     yield error(
@@ -33,16 +34,34 @@ function* ofCluster({ members, leaderId, alarms }) {
   } else if (running === quorum && running < voters.length) {
     yield warning("One more failure would stop the cluster.", "Restart no other member until all are back.");
   }
+  const migration = members.find((member) => member.id === leaderId)?.migration;
+  if (migration === "FOLLOWING") {
+    yield warning(
+      "This cluster follows an etcd, so it refuses writes.",
+      "`kelvin migrate cutover` ends the migration.",
+    );
+  } else if (migration === "ABANDONED") {
+    yield error(
+      "The migration into this cluster was abandoned, so it refuses writes.",
+      "Go on with etcd, or migrate into a new cluster.",
+    );
+  }
+  if (samples.slice(-60).filter((sample) => (sample.syncP99Millis ?? 0) > SLOW_SYNC_MILLIS).length >= 10) {
+    yield warning(
+      "Disks often take more than half a second for a write.",
+      "Give the members faster volumes, which nothing else uses.",
+    );
+  }
   if (alarms.includes("NOSPACE")) {
     yield error(
       "The alarm NOSPACE is raised, so puts are refused.",
-      `${FREE_SPACE} Then run \`etcdctl alarm disarm\`.`,
+      `${FREE_SPACE} Or raise the quota. Then run \`etcdctl alarm disarm\`.`,
     );
   }
   if (alarms.includes("CORRUPT")) {
     yield error(
       "The alarm CORRUPT is raised, so writes are refused.",
-      "`etcdctl alarm list` names the member whose data differ. Replace it, then run `etcdctl alarm disarm`.",
+      "Find out which client raised it, and why. `etcdctl endpoint hashkv --cluster` compares the members, and `etcdctl alarm disarm` ends the alarm.",
     );
   }
 }
@@ -52,12 +71,14 @@ function* ofMember(member, overview, samples) {
   const { name, vitals } = member;
   const replace = `The operator does this by itself. By hand, run \`kelvin member remove ${hexId(member.id)}\`, and let a node with an empty disk join.`;
   if (!member.state) {
-    yield warning(
-      `${name} does not answer.`,
-      "Check its process or pod, its log, and the network to its peer port. Replace it if its disk is lost.",
-    );
+    yield warning(`${name} does not answer.`, "Check its process or pod, its log, and the network to its peer port.");
   } else if (member.state === "DAMAGED") {
-    yield error(`${name} has damaged data. ${member.damage}`, `Replace it. ${replace}`);
+    yield error(
+      `${name} has damaged data. ${member.damage}`,
+      overview.leaderId
+        ? `Replace it. ${replace}`
+        : "There is no leader, so keep all data directories. See “Damage” in the manual.",
+    );
   } else if (!member.running) {
     yield warning(`${name} is ${member.state.toLowerCase()}, and serves no clients.`, "If this lasts, read its log.");
   } else if (overview.leaderId && !member.leaderId) {
@@ -72,11 +93,14 @@ function* ofMember(member, overview, samples) {
   if (vitals.diskHangs)
     yield error(`The disk of ${name} finishes no write.`, "Check its volume, or move the member to another machine.");
   if (member.shortOfSpace) {
-    yield error(`The disk of ${name} is full: ${size(member.freeBytes)} are left.`, FREE_SPACE);
+    yield error(
+      `The disk of ${name} is full: ${size(member.freeBytes)} are left.`,
+      `${FREE_SPACE} Or enlarge the volume.`,
+    );
   } else if (vitals.storeLimitBytes > 0 && member.storeBytes > FULL_SHARE * vitals.storeLimitBytes) {
     yield warning(
       `The store of ${name} takes ${size(member.storeBytes)} of ${size(vitals.storeLimitBytes)}.`,
-      FREE_SPACE,
+      `${FREE_SPACE} Or enlarge the quota or the volume.`,
     );
   }
   for (const pool of vitals.pools) {
@@ -85,6 +109,8 @@ function* ofMember(member, overview, samples) {
         `${name} has refused requests, because its memory for ${pool.name} was full.`,
         `Give it more memory, or ${pool.remedy}.`,
       );
+    } else if (pool.name === "leases" && pool.usedBytes > FULL_SHARE * pool.limitBytes) {
+      yield warning(`${name} has memory for few more leases.`, `Give it more memory, or ${pool.remedy}.`);
     }
   }
   for (const { port, endMillis } of vitals.certificates) {
@@ -101,6 +127,7 @@ function* ofMember(member, overview, samples) {
  * @param {Overview} overview @param {Sample[]} samples
  */
 export const problems = (overview, samples) =>
-  [...ofCluster(overview), ...overview.members.flatMap((member) => [...ofMember(member, overview, samples)])].sort(
-    (a, b) => a.level.localeCompare(b.level),
-  );
+  [
+    ...ofCluster(overview, samples),
+    ...overview.members.flatMap((member) => [...ofMember(member, overview, samples)]),
+  ].sort((a, b) => a.level.localeCompare(b.level));

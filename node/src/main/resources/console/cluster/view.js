@@ -62,7 +62,7 @@ function MemberRow({ member }) {
   const duty = member.id === leaderId ? "leader" : member.learner ? "learner" : "follower";
   const role = member.running ? duty : member.state.toLowerCase() || "unreachable";
   return html`<tr data-role=${role}>
-    <td><b>${member.name}</b><small>${hexId(member.id)} · ${member.peerUrl}</small></td>
+    <td title=${member.peerUrl}><b>${member.name}</b><small>${hexId(member.id)}</small></td>
     <td><span class="badge ${role === "leader" ? "info" : member.running ? "" : "error"}">${role}</span></td>
     ${
       member.running

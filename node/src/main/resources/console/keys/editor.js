@@ -3,7 +3,7 @@ import { asText, encode, parseHex, parseKey, showKey, toHex } from "../shared/by
 import { useApp } from "../shared/hooks.js";
 import { html, useState } from "../shared/preact.js";
 import { go } from "../shared/route.js";
-import { Choice, Dialog, Failure, Field, Name } from "../shared/widgets.js";
+import { Choice, Dialog, Failure, Field, Name, Notice } from "../shared/widgets.js";
 import { Diff } from "./diff.js";
 import { FORMATS, formatOf, syntaxError } from "./syntax.js";
 import { undoable } from "./undo.js";
@@ -30,7 +30,8 @@ function draftOf(value, format) {
 /** @param {{name: string, entry?: api.Entry}} props without an entry, the name is the beginning of a new key */
 export function Editor({ name, entry }) {
   const { notify } = useApp();
-  const [draft, setDraft] = useState(() => draftOf(entry?.value ?? "", formatOf(entry?.value ?? "")));
+  const [first] = useState(() => draftOf(entry?.value ?? "", formatOf(entry?.value ?? "")));
+  const [draft, setDraft] = useState(first);
   const [formatError, setFormatError] = useState(/** @type {unknown} */ (undefined));
   // The version that a write may replace. After a conflict, it is the one that the user was shown.
   const [base, setBase] = useState(entry);
@@ -66,7 +67,7 @@ export function Editor({ name, entry }) {
     go("keys", { key });
   }
 
-  return html`<${Dialog} wide title=${entry ? html`Edit <${Name} of=${name} />` : "New key"} danger=${conflict} verb=${conflict ? "Overwrite" : "Save"} action=${save}>
+  return html`<${Dialog} wide title=${entry ? html`Edit <${Name} of=${name} />` : "New key"} danger=${conflict} unsaved=${draft !== first} verb=${conflict ? "Overwrite" : "Save"} action=${save}>
     ${!entry && html`<${Field} label="Key" class="name" name="key" required defaultValue=${showKey(name)} hint=${"A slash makes a folder. \\xff stands for one byte."} />`}
     <div class="row">
       <${Choice} options=${FORMATS} chosen=${draft.format} choose=${switchTo} />
@@ -75,6 +76,7 @@ export function Editor({ name, entry }) {
     <${Failure} error=${formatError} />
     <textarea aria-label="Value" rows=${conflict ? 8 : 14} spellcheck=${false} autofocus=${Boolean(entry)} value=${draft.text}
       onInput=${(/** @type {EventOf<HTMLTextAreaElement>} */ event) => setDraft({ ...draft, text: event.currentTarget.value })} />
+    ${entry?.lease && !base?.lease && html`<${Notice} level="warning" title="The key has lost its lease">If you write it now, it never expires.<//>`}
     ${conflict && html`<h2>What has changed since you began</h2><${Diff} before=${entry?.value} after=${base?.value} />`}
   <//>`;
 }

@@ -1,7 +1,7 @@
 import * as api from "../shared/api.js";
 import { leaseId, number, size, time } from "../shared/format.js";
 import { useApp, useLoad } from "../shared/hooks.js";
-import { html, useRef } from "../shared/preact.js";
+import { html, useMemo } from "../shared/preact.js";
 import { link } from "../shared/route.js";
 import { Crumbs, Empty, Facts, loaded } from "../shared/widgets.js";
 import { DeleteKey } from "./deletion.js";
@@ -18,19 +18,23 @@ const READS_PER_CHANGE = 3;
 
 /** @param {{route: import("../shared/route.js").Route}} props */
 export function KeyView({ route: { key, at } }) {
-  const { open } = useApp();
-  const known = useRef({ revision: 0, reads: 0, versions: /** @type {api.Entry[]} */ ([]), more: false });
+  const { overview, open } = useApp();
+  // A compaction takes versions away.
+  const known = useMemo(
+    () => ({ revision: 0, reads: 0, versions: /** @type {api.Entry[]} */ ([]), more: false }),
+    [overview.compactRevision],
+  );
   const state = useLoad(
     async () => {
       const page = await api.folder(key, { revision: at, limit: 1 });
       const revision = page.entries.find((entry) => entry.key === key)?.revision ?? 0;
-      const reads = revision === known.current.revision ? known.current.reads : 0;
-      if (!reads || (reads < READS_PER_CHANGE && !known.current.versions[0]?.timeMillis)) {
-        known.current = { ...(await versionsAt(key, page.revision)), revision, reads: reads + 1 };
+      const reads = revision === known.revision ? known.reads : 0;
+      if (!reads || (reads < READS_PER_CHANGE && !known.versions[0]?.timeMillis)) {
+        Object.assign(known, await versionsAt(key, page.revision), { revision, reads: reads + 1 });
       }
-      return { ...known.current, page, entry: revision ? known.current.versions[0] : undefined };
+      return { ...known, page, entry: revision ? known.versions[0] : undefined };
     },
-    [],
+    [known],
     at ? 0 : 1000,
   );
   const { page, entry } = state.data ?? {};

@@ -28,7 +28,7 @@ async function stateAt(scope, revision, check) {
     }
     if (bytes > MAX_STATE_BYTES)
       throw new Error(
-        "These keys are too much for a browser. Choose a longer prefix, or use kelvin undo, which has no limit.",
+        "These keys are too much for a browser. Choose a longer prefix, or run kelvin undo with this --prefix, and with this revision for --at.",
       );
   } while (page.next);
   return state;

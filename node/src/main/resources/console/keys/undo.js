@@ -58,16 +58,18 @@ function Undo({ scope, revision }) {
         `${error instanceof Error && error.message} ${number(done)} of ${count(changes.length, "key")} were written. The new preview shows what still differs.`,
       );
     }
-    notify(undoable(`Restored ${count(done, "key")}.`, scope, firstRevision));
+    notify(undoable(`Changed ${count(done, "key")}.`, scope, firstRevision));
     go("keys", scope);
   }
 
   const name = "key" in scope ? scope.key : scope.prefix;
+  // Those that replace something come first.
+  const listed = changes.toSorted((a, b) => Number(!a.before) - Number(!b.before)).slice(0, LISTED_KEYS);
   const totals = ["create", "update", "delete"].map(
     (action) => `${number(changes.filter((change) => actionOf(change) === action).length)} to ${action}`,
   );
   return html`<${Dialog} wide title=${html`Put ${name ? html`<${Name} of=${name} />` : "all keys"} back to revision ${revision}`}
-    verb=${changes.length > 0 && `Restore ${count(changes.length, "key")}`} action=${restore}>
+    danger=${changes.some((change) => change.before)} verb=${changes.length > 0 && `Change ${count(changes.length, "key")}`} action=${restore}>
     ${loaded(
       preview,
       () => html`
@@ -75,7 +77,7 @@ function Undo({ scope, revision }) {
       ${
         changes.length > 0 &&
         html`<div class="card list">
-        ${changes.slice(0, LISTED_KEYS).map(
+        ${listed.map(
           (change) => html`<${ChangeRow} key=${change.key} change=${change} expanded=${changes.length === 1}>
           <${Name} of=${change.key} />${change.before?.lease && html`<span class="badge warning">has a live lease</span>`}
         <//>`,

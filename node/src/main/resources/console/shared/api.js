@@ -46,7 +46,7 @@ const vitals = (json) => ({
 
 export async function overview() {
   const json = await call("console/overview");
-  const committed = Math.max(0, ...list(json.members).map((member) => number(member.status?.commit_index)));
+  const committed = number(list(json.members).find((member) => member.id === json.leader)?.status?.commit_index);
   return {
     user: text(json.user),
     root: Boolean(json.root),
@@ -69,7 +69,8 @@ export async function overview() {
         running: ["VOTER", "LEARNER"].includes(status.state),
         leaderId: text(status.leader),
         term: number(status.term),
-        lag: committed - number(status.applied_index),
+        lag: Math.max(0, committed - number(status.applied_index)),
+        migration: text(status.migration?.phase),
         version: text(status.version),
         damage: text(status.damage),
         storeBytes: number(status.store_size),

@@ -9,6 +9,7 @@ export const useApp = () => useContext(AppContext);
 
 /** A view waits this many times as long as its data took, so that it cannot keep a node busy. */
 const REST_FACTOR = 3;
+const MAX_REST_MILLIS = 5000;
 
 /**
  * Loads data, and again when the inputs change. The last data stay until new ones have arrived.
@@ -38,15 +39,10 @@ export function useLoad(load, inputs, intervalMillis = 0) {
       if (busy || signal.aborted || (intervalMillis && document.hidden)) return;
       busy = true;
       const began = performance.now();
-      const restMillis = await load(show)
+      await load(show)
         .then(show)
-        .then(
-          () => REST_FACTOR * (performance.now() - began),
-          (error) => {
-            if (!signal.aborted) setState((last) => ({ ...last, error }));
-            return 0;
-          },
-        );
+        .catch((error) => signal.aborted || setState((last) => ({ ...last, error })));
+      const restMillis = Math.min(MAX_REST_MILLIS, REST_FACTOR * (performance.now() - began));
       busy = false;
       if (intervalMillis) timer = setTimeout(run, outdated ? 0 : Math.max(intervalMillis, restMillis));
     }
@@ -54,6 +50,7 @@ export function useLoad(load, inputs, intervalMillis = 0) {
       changes.addEventListener("change", run, { signal });
       document.addEventListener("visibilitychange", run, { signal });
     }
+    setState(({ data }) => ({ data }));
     run();
     return () => ended.abort();
   }, [...inputs, attempt]);

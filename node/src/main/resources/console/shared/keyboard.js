@@ -11,7 +11,7 @@ const SHORTCUTS = [
   ["e", "Edit the key"],
   ["h", "History of the folder"],
   ["Ctrl Enter", "Save"],
-  ["Esc", "Close a dialog"],
+  ["Esc", "Close a dialog without changes"],
 ];
 
 export const Shortcuts = () => html`<${Dialog} title="Keyboard">
@@ -27,8 +27,10 @@ export function onKey(event) {
   // With Alt, Ctrl types characters on many keyboards.
   const command = event.metaKey || (event.ctrlKey && !event.altKey);
   if (field instanceof HTMLElement) {
-    if (command && event.key === "Enter") field.closest("form")?.requestSubmit();
-    if (event.key === "Escape") field.blur();
+    // A key that repeats must not confirm the conflict that its first stroke has met.
+    if (command && event.key === "Enter" && !document.querySelector(".primary.danger"))
+      field.closest("form")?.requestSubmit();
+    if (event.key === "Escape" && !field.closest("dialog")) field.blur();
     return;
   }
   if (command || document.querySelector("dialog")) return;

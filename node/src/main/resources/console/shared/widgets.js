@@ -30,11 +30,11 @@ export const Name = ({ of }) =>
 export const KeyLink = ({ to }) =>
   html`<a href=${link("keys", to.length === NAME_BYTES ? { prefix: to } : { key: to })}><${Name} of=${to} /></a>`;
 
-/** @param {{path: string, href: (prefix: string) => string}} props */
-export function Crumbs({ path, href }) {
+/** @param {{title?: string, path: string, href: (prefix: string) => string}} props */
+export function Crumbs({ title = "Keys", path, href }) {
   const parts = [...path.slice(0, NAME_BYTES).matchAll(/[^/]*\/|[^/]+/g)];
   return html`<h1 class="crumbs">
-    <a href=${href("")} data-key=${parts.length === 1 ? "u" : null}>All keys</a>
+    <a href=${href("")} data-key=${parts.length === 1 ? "u" : null}>${title}</a>
     ${parts.map(({ 0: part, index }, i) =>
       i === parts.length - 1
         ? html`<${Name} of=${path.slice(index)} />`
@@ -115,25 +115,33 @@ export function useModal() {
 }
 
 /**
- * A form that closes when its action has succeeded.
- * @param {{title: Markup, verb?: string, action?: (fields: Record<string, string>) => unknown, danger?: boolean, wide?: boolean, children: Markup}} props
+ * A form that closes when its action has succeeded. While it works or has unsaved text, only its buttons close it.
+ * @param {{title: Markup, verb?: string, action?: (fields: Record<string, string>) => unknown, danger?: boolean, wide?: boolean, unsaved?: boolean, children: Markup}} props
  */
-export function Dialog({ title, verb, action, danger, wide, children }) {
+export function Dialog({ title, verb, action, danger, wide, unsaved, children }) {
   const { open } = useApp();
   const { busy, error, submit } = useSubmit(async (fields) => {
     if (!verb) return;
     await action?.(fields);
     open();
   });
-  const keep = (/** @type {Event} */ event) => busy && event.preventDefault();
-  return html`<dialog ref=${useModal()} class=${wide ? "wide" : ""} aria-labelledby="dialog-title" onCancel=${keep} onClose=${() => open()}>
+  const dialog = useModal();
+  const locked = busy || unsaved;
+  useLayoutEffect(() => {
+    const ended = new AbortController();
+    if (locked) addEventListener("beforeunload", (event) => event.preventDefault(), ended);
+    else addEventListener("hashchange", () => open(), ended);
+    return () => ended.abort();
+  }, [locked]);
+  const ignoreDoubleClick = (/** @type {MouseEvent} */ event) => event.detail > 1 && event.preventDefault();
+  return html`<dialog ref=${dialog} class=${wide ? "wide" : ""} aria-labelledby="dialog-title" onClose=${() => (locked ? dialog.current?.showModal() : open())}>
     <form class="stack" onSubmit=${submit}>
       <h2 id="dialog-title">${title}</h2>
       ${children}
       <${Failure} error=${error} />
       <div class="row end">
         <button type="button" disabled=${busy} onClick=${() => open()}>${verb ? "Cancel" : "Close"}</button>
-        ${verb && html`<button class=${danger ? "primary danger" : "primary"} disabled=${busy}>${verb}</button>`}
+        ${verb && html`<button class=${danger ? "primary danger" : "primary"} disabled=${busy} onClick=${ignoreDoubleClick}>${verb}</button>`}
       </div>
     </form>
   </dialog>`;

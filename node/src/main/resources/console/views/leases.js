@@ -11,7 +11,8 @@ const LISTED_KEYS = 1000;
 /** @param {{route: import("../shared/route.js").Route}} props */
 export function LeasesView({ route: { from } }) {
   const { overview, open } = useApp();
-  const page = useLoad(() => api.leases(from || "0"), [from], 2000);
+  // For other users than root, the node goes through all leases.
+  const page = useLoad(() => api.leases(from || "0"), [from], overview.root ? 2000 : 30_000);
   return html`
     <h1>Leases</h1>
     ${loaded(

@@ -34,7 +34,7 @@ function Report({ prefix, sort, since }) {
   const href = (changed) => link("usage", { prefix, sort, since, ...changed });
   return html`
     <header class="row">
-      <div class="grow"><${Crumbs} path=${shown} href=${(/** @type {string} */ prefix) => href({ prefix })} /></div>
+      <div class="grow"><${Crumbs} title="Usage" path=${shown} href=${(/** @type {string} */ prefix) => href({ prefix })} /></div>
       <span class="muted">Writes of the last</span>
       <${Choice} options=${[...PERIOD_SECONDS.keys()]} chosen=${since} choose=${(/** @type {string} */ since) => go("usage", { prefix, sort, since })} />
       <a class="button" href=${link("keys", { prefix: shown })}>Browse</a>

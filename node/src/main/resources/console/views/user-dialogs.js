@@ -33,7 +33,11 @@ export const addRole = () => form("New role", "role/add", (fields) => fields, na
 
 /** @param {string} name */
 export const changePassword = (name) =>
-  form(`New password for ${name}`, "user/changepw", (fields) => login({ ...fields, name }), passwordFields());
+  form(`New password for ${name}`, "user/changepw", (fields) => login({ ...fields, name }), [
+    passwordFields(),
+    name === "root" &&
+      html`<p class="muted">On Kubernetes, change root's Secret instead. The operator sets the password from it.</p>`,
+  ]);
 
 /** @param {string} user @param {string[]} roles */
 export const grantRole = (user, roles) =>

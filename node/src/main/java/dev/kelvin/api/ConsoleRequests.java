@@ -81,19 +81,14 @@ public final class ConsoleRequests {
         });
   }
 
-  /**
-   * Runs a linearizable read when there is memory for a page, its last entry, and the key after it.
-   */
+  /** Runs a linearizable read when there is memory for a page. */
   private void read(MessageLite request, Exchange exchange, Consumer<Exchange> action) {
-    long bytes = Catalog.PAGE_BYTES + 2L * requests.limits().maxRequestBytes();
     requests.hold(
         request.getSerializedSize(),
         exchange,
         held ->
             requests.linearizable(
-                request,
-                held,
-                () -> requests.reserve(_ -> bytes, held, () -> action.accept(held))));
+                request, held, () -> requests.reserve(Catalog.PAGE_BYTES, held, action)));
   }
 
   private Function<Reader, Outcome> permitted(
@@ -101,7 +96,9 @@ public final class ConsoleRequests {
     // The rights must be at least as new as the data.
     return reader ->
         reader.catalog(
-            catalog -> permitted(exchange, reader, rights -> work.apply(catalog, rights)));
+            catalog ->
+                permitted(
+                    exchange, reader, rights -> exchange.charge(work.apply(catalog, rights))));
   }
 
   private Outcome permitted(
@@ -189,6 +186,7 @@ public final class ConsoleRequests {
           .setShortOfSpace(status.getShortOfSpace())
           .setLogSize(status.getLogSize())
           .setDamage(status.getDamage());
+      excerpt.getMigrationBuilder().setPhase(status.getMigration().getPhase());
       if (status.hasVitals()) {
         excerpt.setVitals(status.getVitals());
       }

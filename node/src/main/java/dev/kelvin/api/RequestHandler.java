@@ -520,4 +520,9 @@ public final class RequestHandler {
     responses.measure(
         (reader, _, _) -> length.applyAsLong(reader), Effort.SHORT, 0, exchange, _ -> then.run());
   }
+
+  /** As {@link WriteResponses#reserve}. A longer response needs {@link Exchange#charge}. */
+  void reserve(long usualBytes, Exchange exchange, Consumer<Exchange> read) {
+    responses.reserve(usualBytes, Effort.SHORT, 0, exchange, read);
+  }
 }

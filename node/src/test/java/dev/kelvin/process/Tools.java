@@ -15,11 +15,17 @@ public final class Tools {
    * Skips the test if a program is missing. {@code bin/run-tests} lists the test and the reason.
    */
   public static void assumeOnPath(String... programs) {
-    for (var program : programs) {
-      assumeTrue(
-          Stream.of(System.getenv("PATH").split(File.pathSeparator))
-              .anyMatch(directory -> Files.isExecutable(Path.of(directory, program))),
-          program + " is not on PATH");
-    }
+    Stream.of(programs).forEach(Tools::find);
+  }
+
+  /** The same for one program, whose file it returns. */
+  static Path find(String program) {
+    var file =
+        Stream.of(System.getenv("PATH").split(File.pathSeparator))
+            .map(directory -> Path.of(directory, program))
+            .filter(Files::isExecutable)
+            .findFirst();
+    assumeTrue(file.isPresent(), program + " is not on PATH");
+    return file.get();
   }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public interface Catalog {
   /** A page ends with the entry that takes it beyond this size. */
-  int PAGE_BYTES = 512 << 10;
+  int PAGE_BYTES = 256 << 10;
 
   Outcome folder(FolderRequest request, KeyRanges readable, KeyRanges writable);
 

@@ -1,0 +1,340 @@
+package dev.kelvin.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import dev.kelvin.checker.process.NodeProcess;
+import dev.kelvin.proto.etcdserverpb.MemberListRequest;
+import dev.kelvin.proto.etcdserverpb.RangeRequest;
+import dev.kelvin.proto.etcdserverpb.StatusRequest;
+import dev.kelvin.proto.mvccpb.KeyValue;
+import dev.kelvin.store.Feed;
+import io.grpc.stub.AbstractStub;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+
+/** The console of three nodes with users, in a real browser. */
+@Tag("slow")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ConsoleIT {
+  private static final String ROWS = "tbody .entry";
+  private static final String VALUE = ".value pre";
+  private static final String MARKUP = "<img src=x onerror=alert(1)>";
+
+  @TempDir static Path dir;
+  @AutoClose static Browser browser;
+  @AutoClose static LocalCluster cluster;
+  private static NodeProcess node;
+
+  @BeforeAll
+  static void start() {
+    browser = new Browser();
+    cluster =
+        LocalCluster.start(
+            dir, "--root-password=secret", "--bcrypt-cost=4", "--election-timeout=3s");
+    node = cluster.nodes.getLast();
+  }
+
+  @AfterEach
+  void noScriptHasFailed() {
+    assertEquals(List.of(), browser.errors());
+  }
+
+  private static <S extends AbstractStub<S>> S asRoot(S stub) {
+    return Logins.with(Logins.token(node, "root", "secret"), stub);
+  }
+
+  private static void put(String key, String value) {
+    asRoot(node.kv()).put(Feed.put(key, value));
+  }
+
+  private static KeyValue read(ByteString key) {
+    return asRoot(node.kv()).range(RangeRequest.newBuilder().setKey(key).build()).getKvs(0);
+  }
+
+  private static String read(String key) {
+    return read(Feed.bytes(key)).getValue().toStringUtf8();
+  }
+
+  private static long putWithLease(String key) {
+    long lease = asRoot(node.leases()).leaseGrant(Feed.grant(0, 600)).getID();
+    asRoot(node.kv()).put(Feed.put(key, "leased", lease));
+    return lease;
+  }
+
+  /** Follows a link without a session, and logs in. */
+  private static void open(String view, String user, String password) {
+    browser.open("http://" + node.httpAddress() + "/version");
+    browser.driver.executeScript("sessionStorage.clear()");
+    browser.open("http://" + node.httpAddress() + "/#/" + view);
+    logIn(user, password);
+  }
+
+  private static void open(String view) {
+    open(view, "root", "secret");
+    browser.awaitTexts("dialog");
+  }
+
+  private static void logIn(String user, String password) {
+    browser.fill(".login [name=name]", user);
+    browser.fill(".login [name=password]", password);
+    browser.click("Log in");
+  }
+
+  private static void confirm(String button) {
+    browser.click(button);
+    browser.awaitTexts("dialog");
+  }
+
+  @Test
+  void aUserLogsInBrowsesEditsAndMeetsAConflict() {
+    put("app/db/limits", "{\"id\":9007199254740993}");
+    open("keys", "root", "wrong");
+    browser.awaitText("[role=alert]", "Authentication failed");
+    logIn("root", "secret");
+    browser.click("app/");
+    browser.awaitTexts(ROWS, "db/");
+    put("app/new", "");
+    browser.awaitTexts(ROWS, "db/", "new");
+    browser.press("j" + Keys.ENTER);
+    browser.click("limits");
+    browser.awaitTexts(VALUE, "{\n  \"id\": 9007199254740993\n}");
+
+    browser.press("e");
+    browser.fill("textarea", "[1");
+    browser.click("Save");
+    browser.awaitText("[role=alert]", "This is not JSON");
+    browser.type("textarea", "]" + Keys.ESCAPE);
+    put("app/db/limits", "theirs");
+    browser.awaitTexts(VALUE, "theirs");
+    browser.click("Save");
+    browser.awaitText("[role=alert]", "Somebody else has changed this key");
+    browser.awaitText("dialog .diff", "+ theirs");
+    var theirs = read(Feed.bytes("app/db/limits"));
+    assertEquals("theirs", theirs.getValue().toStringUtf8());
+    confirm("Overwrite");
+    assertEquals("[1]", read("app/db/limits"));
+
+    browser.awaitTexts("summary .action", "update", "update", "create");
+    browser.click("Revision " + theirs.getModRevision());
+    browser.click("Show this version");
+    browser.awaitTexts(VALUE, "theirs");
+    browser.open(browser.driver.getCurrentUrl());
+    browser.click("Restore this state");
+    confirm("Change 1 key");
+    assertEquals("theirs", read("app/db/limits"));
+  }
+
+  @Test
+  void aDeletedPrefixComesBack() {
+    var kv = asRoot(node.kv());
+    IntStream.range(100, 250).forEach(i -> kv.put(Feed.put("gone/" + i, "v" + i)));
+    long living = putWithLease("gone/living");
+    long ended = putWithLease("gone/ended");
+    put("gone0", "stays");
+    open("keys?prefix=gone/");
+    browser.click("Next page");
+    browser.awaitText(ROWS, "249");
+
+    browser.click("Delete all");
+    browser.awaitText("dialog", "Delete 152 keys");
+    put("gone/late", "");
+    browser.click("Delete 152 keys");
+    confirm("Delete 153 keys");
+    browser.awaitText("main", "No keys here");
+    assertEquals("stays", read("gone0"));
+    asRoot(node.leases()).leaseRevoke(Feed.revoke(ended));
+
+    browser.click("History");
+    browser.awaitText("dialog tbody tr:first-child", "153 deletions");
+    confirm("Cancel");
+    browser.click("Undo");
+    browser.awaitText("dialog", "This is not atomic");
+    browser.awaitText("dialog", "1 key whose lease has ended");
+    put("gone/249", "theirs");
+    browser.click("Change 152 keys");
+    browser.awaitText("dialog", "23 to create, 1 to update");
+    browser.awaitText("[role=alert]", "128 of 152 keys were written");
+    assertEquals("theirs", read("gone/249"));
+    confirm("Change 24 keys");
+    assertEquals(
+        IntStream.range(100, 250).mapToObj(i -> "v" + i).toList(),
+        asRoot(node.kv()).range(Feed.range("gone/", "gone/f")).getKvsList().stream()
+            .map(each -> each.getValue().toStringUtf8())
+            .toList());
+    assertEquals(living, read(Feed.bytes("gone/living")).getLease());
+  }
+
+  @Test
+  void oddKeysShowAndEditAsTheyAre() {
+    var clicks = new LinkedHashMap<ByteString, List<String>>();
+    clicks.put(Feed.bytes(MARKUP), List.of(MARKUP));
+    clicks.put(Feed.bytes("../.."), List.of("../", ".."));
+    clicks.put(Feed.bytes("/x/"), List.of("/", "x/", "the key with this folder's name"));
+    clicks.put(Feed.bytes("ключ 鍵 مفتاح 🔑+%41&#?"), List.of("ключ 鍵 مفتاح 🔑+%41&#?"));
+    clicks.put(Feed.bytes("\\x41"), List.of("\\x5cx41"));
+    clicks.put(
+        ByteString.fromHex("00ff0ae280aec3"), List.of("\\x00\\xff\\x0a\\xe2\\x80\\xae\\xc3"));
+    open("keys?prefix=odd/");
+    clicks.forEach(
+        (name, links) -> {
+          var key = Feed.bytes("odd/").concat(name);
+          asRoot(node.kv()).put(Feed.put("", MARKUP).toBuilder().setKey(key).build());
+          links.forEach(browser::click);
+          browser.awaitTexts(VALUE, MARKUP);
+          assertEquals(List.of(), browser.texts("main img"));
+          browser.click("Edit");
+          browser.fill("textarea", "значение");
+          confirm("Save");
+          assertEquals("значение", read(key).getValue().toStringUtf8());
+          browser.click("odd/");
+          browser.awaitTexts(VALUE);
+        });
+
+    browser.click("New key");
+    browser.fill("[name=key]", "odd/\\xfe");
+    browser.click("Hex");
+    browser.fill("textarea", "00 ff 0d");
+    confirm("Save");
+    browser.awaitText(VALUE, "00 ff 0d");
+    browser.click("Edit");
+    browser.click("Text");
+    browser.awaitText("[role=alert]", "Edit them in hex");
+    browser.type("textarea", " 80");
+    confirm("Save");
+    assertEquals(ByteString.fromHex("00ff0d80"), read(ByteString.fromHex("6f64642ffe")).getValue());
+  }
+
+  @Test
+  void anEditKeepsLineEndsAndTheLeaseAndOutlastsItsSession() {
+    long lease = putWithLease("saved");
+    asRoot(node.kv()).put(Feed.put("saved", "\uFEFFa: 1\r\n", lease));
+    open("keys?key=saved");
+    browser.driver.navigate().refresh();
+    browser.click("Edit");
+    browser.type("textarea", Keys.chord(Keys.CONTROL, Keys.END) + "b: 2\n");
+    browser.driver.executeScript("sessionStorage.setItem(sessionStorage.key(0), 'ended')");
+    browser.awaitText(".login", "Your session has ended");
+    logIn("root", "secret");
+    confirm("Save");
+    assertEquals("\uFEFFa: 1\r\nb: 2\r\n", read("saved"));
+
+    browser.click("%016x".formatted(lease));
+    browser.awaitText("tbody tr:first-child", "saved");
+    browser.click("Revoke");
+    confirm("Revoke the lease");
+    assertEquals(0, asRoot(node.kv()).range(Kv.range("saved")).getCount());
+  }
+
+  @Test
+  void rootMakesATenantWhoSeesOnlyItsOwn() {
+    putWithLease("teams/blue/plan");
+    putWithLease("teams/red/plan");
+    open("users");
+    browser.fill("[type=search]", "blue");
+    browser.click("New role");
+    browser.fill("[name=name]", "blue");
+    confirm("Save");
+    browser.click("Add permission");
+    browser.fill("[name=key]", "teams/blue/");
+    confirm("Save");
+    browser.click("New user");
+    browser.fill("[name=name]", "blue" + Keys.TAB + "pencil" + Keys.TAB + "pencil");
+    confirm("Save");
+    browser.click("Add role");
+    browser.type("select", "b");
+    confirm("Save");
+
+    browser.click("Log out");
+    logIn("blue", "pencil");
+    browser.awaitTexts("tbody b", "blue", "blue");
+    browser.awaitText("tbody", "read the prefix teams/blue/");
+    browser.click("Leases");
+    browser.awaitTexts("tbody a", "teams/blue/plan");
+    browser.click("Usage");
+    browser.awaitTexts("tbody a", "teams/blue/plan", "teams/blue/plan");
+    browser.click("Keys");
+    for (var only : List.of("teams/", "blue/", "planlease")) {
+      browser.awaitTexts(ROWS, only);
+      browser.click(only);
+    }
+    browser.awaitText("main", "read-only");
+    browser.open("http://" + node.httpAddress() + "/ui/#/keys?key=teams/red/plan");
+    browser.awaitText("[role=alert]", "Permission denied");
+  }
+
+  @Test
+  void aForeignPageChangesNothing(@TempDir Path other) {
+    try (var unlocked = LocalCluster.alone(other)) {
+      var target = unlocked.nodes.getFirst();
+      var attempt =
+          """
+          const body = '{"key": "aw=="}';
+          return Promise.allSettled([fetch(arguments[0] + '/v3/kv/put', {method: 'POST', mode: 'no-cors', body}),
+            fetch(arguments[0] + '/v1/kv/k', {method: 'PUT', body})]).then(() => 0)""";
+      for (var origin : List.of(node, target)) {
+        browser.open("http://" + origin.httpAddress() + "/version");
+        browser.driver.executeScript(attempt, "http://" + target.httpAddress());
+      }
+      assertEquals(
+          2, target.kv().range(Kv.range("k")).getKvs(0).getVersion(), "the two of its own page");
+      assertTrue(browser.errors().toString().contains("CORS"));
+    }
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void aKilledLeaderIsReplacedWithoutAReload() throws InterruptedException {
+    open("cluster");
+    browser.awaitText("main", "Healthy");
+    browser.awaitText(".plot", "/s");
+    var leader = leader();
+    if (leader.equals(node)) {
+      node = cluster.nodes.getFirst();
+      open("cluster");
+    }
+    browser.awaitTexts("[data-role=leader] b", leader.name);
+    leader.kill();
+    browser.awaitText(".notice", leader.name + " does not answer");
+    browser.awaitText(".notice", "One more failure would stop the cluster");
+    browser.awaitTexts("[data-role=leader] b", leader().name);
+
+    cluster.nodes.stream()
+        .filter(other -> other.alive() && !other.equals(node))
+        .findAny()
+        .orElseThrow()
+        .kill();
+    browser.awaitText("[role=alert]", "No quorum: 1 of 3 voters");
+    node.kill();
+    browser.awaitText("[role=alert]", "The node does not answer");
+  }
+
+  private static NodeProcess leader() {
+    long id = asRoot(node.maintenance()).status(StatusRequest.getDefaultInstance()).getLeader();
+    var member =
+        asRoot(node.members())
+            .memberList(MemberListRequest.getDefaultInstance())
+            .getMembersList()
+            .stream()
+            .filter(each -> each.getID() == id)
+            .findAny()
+            .orElseThrow();
+    return cluster.nodes.stream()
+        .filter(each -> each.name.equals(member.getName()))
+        .findAny()
+        .orElseThrow();
+  }
+}
