@@ -8,9 +8,7 @@ import java.util.stream.IntStream;
 public final class Permitted {
   private Permitted() {}
 
-  /**
-   * @param bounds the key and the end of each range, as in the API
-   */
+  /** Takes the key and the end of each range, as in the API. */
   public static KeyRanges ranges(String... bounds) {
     return KeyRanges.of(
         IntStream.range(0, bounds.length / 2)
