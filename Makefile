@@ -122,6 +122,7 @@ release: jdk ## soaks and tests the last commit, and makes all that a release ha
 e2e: jdk ## tests on a real Kubernetes: K3s in Docker, or KUBECONFIG with E2E_KUBECONFIG=true; TEST=QuickStartIT for one
 	@for tool in helm kubectl etcdctl; do command -v $$tool >/dev/null || \
 	  { echo "make e2e: needs $$tool, and finds no such command" >&2; exit 1; }; done
+	@[ "$$E2E_KUBECONFIG" != true ] || JAVA_HOME="$(JDK)" bin/build -pl cli -am
 	@[ "$$E2E_KUBECONFIG" = true ] || docker version >/dev/null 2>&1 || { echo "make e2e: needs Docker to start K3s in," \
 	  "and none answers; or a cluster: E2E_KUBECONFIG=true KUBECONFIG=FILE" >&2; exit 1; }
 	@[ "$$E2E_KUBECONFIG" = true ] || $(MAKE) --no-print-directory image

@@ -47,6 +47,7 @@ public final class Client implements AutoCloseable {
 
   private final List<Endpoint> endpoints;
   private final Duration patience;
+  private final Route route;
 
   /** Null for a client without credentials. */
   private final Login login;
@@ -82,11 +83,22 @@ public final class Client implements AutoCloseable {
       Duration patience,
       Optional<ClientTls> tls,
       Optional<Credentials> credentials) {
+    this(endpoints, patience, tls, credentials, Route.DIRECT);
+  }
+
+  /** A client that reaches its endpoints by way of other addresses. */
+  public Client(
+      List<Endpoint> endpoints,
+      Duration patience,
+      Optional<ClientTls> tls,
+      Optional<Credentials> credentials,
+      Route route) {
     if (endpoints.isEmpty()) {
       throw new IllegalArgumentException("no endpoint");
     }
     this.endpoints = List.copyOf(endpoints);
     this.patience = patience;
+    this.route = route;
     this.tls = tls;
     login = credentials.map(Login::new).orElse(null);
   }
@@ -352,8 +364,15 @@ public final class Client implements AutoCloseable {
   private Connection connection(Endpoint endpoint, long deadline) throws NoAnswerException {
     if (!isConnected()) {
       disconnect();
+      Endpoint address;
+      try {
+        address = route.to(endpoint);
+      } catch (IOException e) {
+        throw new NoAnswerException("cannot be reached: " + e.getMessage(), true, e);
+      }
       long left = Math.max(TimeUnit.MILLISECONDS.toNanos(1), deadline - System.nanoTime());
-      connection = Connection.open(endpoint, tls(endpoint), Math.min(ONE_TRY.toNanos(), left));
+      connection =
+          Connection.open(endpoint, address, tls(endpoint), Math.min(ONE_TRY.toNanos(), left));
     }
     return connection;
   }

@@ -90,15 +90,16 @@ final class Connection implements AutoCloseable {
    * Connects, and waits until the server has sent its settings. So a process that hangs is detected
    * before it receives a request.
    *
+   * @param address where the {@link Route} to the endpoint begins
    * @param tls null if the endpoint has no TLS
    * @param limitNanos the time limit for both steps
    */
-  static Connection open(Endpoint endpoint, ClientTls tls, long limitNanos)
+  static Connection open(Endpoint endpoint, Endpoint address, ClientTls tls, long limitNanos)
       throws NoAnswerException {
     long deadline = System.nanoTime() + limitNanos;
     Connection connection = null;
     try {
-      connection = new Connection(endpoint, Wire.connect(endpoint, tls, deadline));
+      connection = new Connection(endpoint, Wire.connect(endpoint, address, tls, deadline));
       connection.greet(deadline);
       return connection;
     } catch (IOException e) {

@@ -32,8 +32,9 @@ final class Wire implements AutoCloseable {
   /**
    * @param tls null if the endpoint has no TLS
    */
-  static Wire connect(Endpoint endpoint, ClientTls tls, long deadline) throws IOException {
-    var socket = TcpStream.connect(endpoint, deadline);
+  static Wire connect(Endpoint endpoint, Endpoint address, ClientTls tls, long deadline)
+      throws IOException {
+    var socket = TcpStream.connect(address, deadline);
     return new Wire(
         tls == null
             ? socket

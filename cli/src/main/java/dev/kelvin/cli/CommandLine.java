@@ -53,7 +53,7 @@ final class CommandLine {
 
   private static int run(Command<Action> program, List<String> words, Session session)
       throws IOException {
-    if (!words.isEmpty() && words.getFirst().equals(Etcdctl.NAME)) {
+    if (program == Commands.KELVIN && !words.isEmpty() && words.getFirst().equals(Etcdctl.NAME)) {
       return Etcdctl.run(words.subList(1, words.size()), session);
     }
     var invocation = Invocation.parse(program, words);

@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.Credentials;
 import dev.kelvin.client.Endpoint;
+import dev.kelvin.client.Route;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
@@ -76,6 +77,9 @@ public final class Session implements AutoCloseable {
   private boolean hex;
   private Client client;
 
+  /** Null if the options say how to reach the cluster. */
+  private Tunnel tunnel;
+
   Session(Map<String, String> environment, InputStream in, OutputStream out, PrintStream err) {
     this.environment = environment;
     this.in = in;
@@ -122,9 +126,33 @@ public final class Session implements AutoCloseable {
         etcdctl
             ? UserOptions.ofEtcdctl(given, variables, this::say)
             : UserOptions.read(given, variables);
+    if (tunnel != null) {
+      enterTunnel(given);
+    }
     // The time that somebody takes to type a password does not count.
     deadline = System.nanoTime() + timeout.toNanos();
     configureOutput(given);
+  }
+
+  private void enterTunnel(Given given) {
+    if (given.has(ENDPOINTS.name()) || tls.isPresent()) {
+      throw new UsageException(
+          "endpoints and certificates are found by themselves here; leave their options out");
+    }
+    tls = tunnel.tls();
+    if (!given.has("--user")) {
+      credentials = tunnel.credentials();
+    }
+    endpoints = tunnel.open();
+    nodes = endpoints.stream().map(endpoint -> new Node(endpoint.toString(), endpoint)).toList();
+  }
+
+  /** Runs a command of {@code kelvin} with the same streams, and returns its exit code. */
+  public int runThrough(Tunnel way, List<String> words) {
+    try (var inner = withoutVariables()) {
+      inner.tunnel = way;
+      return CommandLine.execute(Commands.KELVIN, words.toArray(String[]::new), inner);
+    }
   }
 
   /** Returns a session with the same streams, which is not configured yet. */
@@ -170,7 +198,7 @@ public final class Session implements AutoCloseable {
 
   /** Makes a client for other endpoints, or with another time limit, than {@link #client}. */
   public Client client(List<Endpoint> others, Duration limit) {
-    return new Client(others, limit, tls, credentials);
+    return new Client(others, limit, tls, credentials, tunnel == null ? Route.DIRECT : tunnel);
   }
 
   /** Makes a client that reads its certificates anew. They may have been renewed. */

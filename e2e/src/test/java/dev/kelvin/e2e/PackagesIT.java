@@ -68,6 +68,8 @@ class PackagesIT {
       machine.run("dpkg --install /tmp/kelvin.deb");
       machine.run("test -f /usr/lib/kelvin/kelvin.aot");
       machine.run("test -s /usr/share/man/man1/kelvin.1");
+      assertTrue(machine.run("kubectl_complete-kelvin con").startsWith("console"));
+      machine.run("/usr/lib/kelvin/jre/bin/java --describe-module jdk.httpserver");
       machine.run(
           "bash -c \". /usr/share/bash-completion/completions/kelvin && complete -p kelvin\"");
 
@@ -108,6 +110,7 @@ class PackagesIT {
       machine.copy(released, "/tmp/released");
       machine.run("chmod -R a+rwX /tmp/released");
       machine.run("nobody", kelvin + " inspect /tmp/released/f5");
+      machine.run("nobody", kelvin.replace("bin/", "bin/kubectl-") + " ctl --help");
 
       machine.start(
           "nobody",

@@ -1,0 +1,108 @@
+package dev.kelvin.kubectl;
+
+import dev.kelvin.cli.Exit;
+import dev.kelvin.cli.FailedException;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A KvCluster as it was read.
+ *
+ * @param kubectl for its namespace
+ */
+@NullMarked
+record Cluster(Kubectl kubectl, Tree resource) {
+  static final String TYPE = "kvclusters.kelvin.dev";
+  static final String BACKUP_TYPE = "kvbackups.kelvin.dev";
+  static final String API_VERSION = "kelvin.dev/v1alpha1";
+
+  Cluster {
+    kubectl = kubectl.beside(resource);
+  }
+
+  /** Reads the cluster that a user has named. */
+  static Cluster named(String name, Kubectl kubectl) {
+    var text =
+        kubectl.runWithTerminal(
+            "get", TYPE, Kubectl.checkedName(name), "--ignore-not-found", "--output=json");
+    if (text.isBlank()) {
+      throw new FailedException(
+          Exit.NOT_FOUND,
+          "this namespace has no KvCluster %s; \"kubectl get kv -A\" lists all, and -n chooses a namespace"
+              .formatted(name));
+    }
+    return new Cluster(kubectl, Tree.parse(text));
+  }
+
+  Cluster reread() {
+    return new Cluster(kubectl, kubectl.get(TYPE, name()));
+  }
+
+  void patchSpec(String json) {
+    kubectl.run("patch", TYPE, name(), "--type=merge", "--patch={\"spec\":" + json + "}");
+  }
+
+  String name() {
+    return resource.name();
+  }
+
+  String namespace() {
+    return resource.text("metadata.namespace");
+  }
+
+  /** The pods of the nodes. */
+  List<Pod> pods() {
+    return kubectl
+        .list("pods", "app.kubernetes.io/name=kelvin,app.kubernetes.io/instance=" + name())
+        .stream()
+        .map(Pod::new)
+        .filter(this::isNode)
+        .toList();
+  }
+
+  boolean isNode(Pod pod) {
+    return pod.name().matches(Pattern.quote(name()) + "-[0-9]+");
+  }
+
+  /** Whether the status describes the present spec. */
+  boolean isObserved() {
+    return resource.number("status.observedGeneration") >= resource.number("metadata.generation");
+  }
+
+  boolean is(String condition) {
+    return isObserved() && resource.condition(condition).is("status");
+  }
+
+  /** A condition in words. */
+  String explain(String type) {
+    var condition = resource.condition(type);
+    return condition.text("reason") + ": " + condition.text("message");
+  }
+
+  /** What the operator does, or waits for. */
+  String progress() {
+    return isObserved()
+        ? resource.condition(is("Progressing") ? "Progressing" : "Ready").text("message")
+        : "waiting for the operator";
+  }
+
+  boolean losesDataWithItsPod() {
+    return resource.has("spec.storage.ephemeral") && resource.number("spec.replicas") == 1;
+  }
+
+  void requireUnpaused() {
+    if (resource.is("spec.paused")) {
+      throw new FailedException(
+          Exit.FAILURE, name() + " is paused; set spec.paused to false first");
+    }
+  }
+
+  void requireUnstalled() {
+    if (is("Stalled")) {
+      throw new FailedException(
+          Exit.FAILURE,
+          "%s is stalled until you correct this: %s".formatted(name(), explain("Stalled")));
+    }
+  }
+}

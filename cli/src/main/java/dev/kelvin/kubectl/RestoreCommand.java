@@ -1,0 +1,70 @@
+package dev.kelvin.kubectl;
+
+import dev.kelvin.cli.Exit;
+import dev.kelvin.cli.FailedException;
+import dev.kelvin.cli.Session;
+import dev.kelvin.commandline.Given;
+import dev.kelvin.commandline.Option;
+import java.io.IOException;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/** The command {@code restore}. It changes no cluster that exists. */
+@NullMarked
+final class RestoreCommand {
+  static final Option DRY_RUN =
+      Option.flag("--dry-run", "Prints the new KvCluster, and creates nothing.");
+
+  private RestoreCommand() {}
+
+  static int run(Given given, Session session, Kubectl kubectl) throws IOException {
+    var manifest = RestoreManifest.of(given, session, kubectl);
+    requireUnused(manifest.name(), kubectl.beside(manifest));
+    if (given.flag(DRY_RUN.name())) {
+      session.println(manifest.toString());
+      return Exit.OK;
+    }
+    var cluster = new Cluster(kubectl, kubectl.create(manifest));
+    var wait = new Wait(given, session);
+    for (; !cluster.is("Ready"); cluster = cluster.reread()) {
+      cluster.requireUnstalled();
+      wait.pause(cluster.progress());
+    }
+    var restored = cluster.resource().at("status.restored");
+    if (!restored.has("revision")) {
+      throw new FailedException(
+          Exit.FAILURE, cluster.name() + " reports no restore: " + cluster.explain("Ready"));
+    }
+    // The operator reports these fields as a risk. An ephemeral pod has them in its template.
+    if (!cluster.losesDataWithItsPod()) {
+      cluster.patchSpec("{\"bootstrap\":{\"fromBackup\":{\"at\":null,\"timeline\":null}}}");
+      for (cluster = cluster.reread(); !cluster.isObserved(); cluster = cluster.reread()) {
+        wait.pause(cluster.progress());
+      }
+    }
+    session.println(
+        session.json()
+            ? cluster.resource().toString()
+            : "%s is ready, with revision %s of %s"
+                .formatted(cluster.name(), restored.text("revision"), restored.text("time")));
+    return Exit.OK;
+  }
+
+  private static void requireUnused(String name, Kubectl kubectl) {
+    if (kubectl.find(Cluster.TYPE, name).isPresent()) {
+      throw new FailedException(
+          Exit.FAILURE, name + " exists, and a restore creates a new cluster; choose another name");
+    }
+    var claims =
+        kubectl.list("persistentvolumeclaims", "").stream()
+            .map(Tree::name)
+            .filter(claim -> claim.matches("data-" + Pattern.quote(name) + "-[0-9]+"))
+            .toList();
+    if (!claims.isEmpty()) {
+      throw new FailedException(
+          Exit.FAILURE,
+          "%s would continue with the data in %s; choose another name"
+              .formatted(name, String.join(", ", claims)));
+    }
+  }
+}

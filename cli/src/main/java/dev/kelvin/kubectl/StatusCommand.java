@@ -1,0 +1,150 @@
+package dev.kelvin.kubectl;
+
+import dev.kelvin.cli.Exit;
+import dev.kelvin.cli.Session;
+import dev.kelvin.cli.Table;
+import dev.kelvin.commandline.Given;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** The command {@code status}. It needs neither a Secret nor a node that answers. */
+@NullMarked
+final class StatusCommand {
+  private StatusCommand() {}
+
+  static int run(Given given, Session session, Kubectl kubectl) throws IOException {
+    var cluster = Cluster.named(given.parameter(0), kubectl);
+    var status = ClusterStatus.of(cluster, cluster.pods());
+    session.print(session.json() ? Tree.of(status) + "\n" : text(cluster, status));
+    return status.ready() ? Exit.OK : Exit.FAILURE;
+  }
+
+  static String text(Cluster cluster, ClusterStatus status) {
+    var text =
+        new StringBuilder(
+            "%s/%s %s.\n".formatted(status.namespace(), status.name(), verdict(cluster, status)));
+    status
+        .problems()
+        .forEach(
+            problem -> text.append("  %s: %s\n".formatted(problem.reason(), problem.message())));
+    return text + "\n" + facts(cluster.resource()) + "\n" + members(cluster.resource(), status);
+  }
+
+  private static String verdict(Cluster cluster, ClusterStatus status) {
+    if (status.ready()) {
+      return status.problems().isEmpty() ? "is ready" : "is ready, but needs attention";
+    }
+    if (!cluster.isObserved() || cluster.is("Ready")) {
+      return "is not ready";
+    }
+    return switch (cluster.resource().condition("Available").text("status")) {
+      case "True" -> "serves, but is not ready";
+      case "False" -> "does not serve";
+      default -> "is not ready";
+    };
+  }
+
+  private static Table facts(Tree cluster) {
+    var status = cluster.at("status");
+    var storage = cluster.at("spec.storage");
+    var table =
+        new Table(
+                "Members:",
+                "%d of %d are healthy"
+                    .formatted(status.number("readyReplicas"), cluster.number("spec.replicas")))
+            .row("Cluster ID:", cell(status.text("clusterId")))
+            .row(
+                "Storage:",
+                storage.text("size")
+                    + " for each member"
+                    + (storage.has("ephemeral") ? ", ends with its pod" : ""))
+            .row(
+                "TLS:",
+                cluster.has("spec.tls")
+                    ? (cluster.is("spec.tls.optional") ? "optional" : "required")
+                        + ", certificates valid until "
+                        + cell(status.text("certificatesExpireAt"))
+                    : "off")
+            .row(
+                "Users:",
+                cluster.has("spec.auth")
+                    ? Stream.concat(
+                            Stream.of("root"),
+                            cluster.list("spec.auth.users").stream().map(user -> user.text("name")))
+                        .collect(Collectors.joining(", "))
+                    : "none in the spec");
+    var backup = status.at("backup");
+    table.row(
+        "Backup:",
+        cluster.has("spec.backup")
+            ? (backup.is("healthy") ? "healthy, " : "not healthy, ") + cell(backup.text("target"))
+            : "none");
+    if (backup.has("restorableTo")) {
+      table.row(
+          "Restorable:",
+          point(backup.at("restorableFrom")) + " to " + point(backup.at("restorableTo")));
+    }
+    if (backup.has("lastTest")) {
+      table.row(
+          "Backup test:",
+          (backup.is("lastTest.ok") ? "passed at " : "failed at ") + backup.text("lastTest.time"));
+    }
+    if (status.has("restored")) {
+      table.row("Restored:", point(status.at("restored")));
+    }
+    if (status.has("migration")) {
+      table.row("Migration:", status.text("migration.phase"));
+    }
+    if (status.has("operation")) {
+      table.row("In progress:", cluster.condition("Progressing").text("message"));
+    }
+    return table;
+  }
+
+  private static String point(Tree point) {
+    return "%s (revision %s)".formatted(point.text("time"), point.text("revision"));
+  }
+
+  /** A member can lack its pod, and a pod need not be a member. */
+  private static Table members(Tree cluster, ClusterStatus status) {
+    var table =
+        new Table(
+            "POD", "MEMBER", "ROLE", "HEALTHY", "LAG", "VERSION", "STATE", "RESTARTS", "NODE");
+    var pods = new LinkedHashMap<String, ClusterStatus.PodStatus>();
+    status.pods().forEach(pod -> pods.put(pod.name(), pod));
+    for (var member : cluster.list("status.members")) {
+      var name = member.text("pod");
+      table.row(
+          row(
+              member,
+              Objects.requireNonNullElse(
+                  pods.remove(name), new ClusterStatus.PodStatus(name, "NoPod", 0, ""))));
+    }
+    pods.values().forEach(pod -> table.row(row(Tree.of(Map.of()), pod)));
+    return table;
+  }
+
+  private static String[] row(Tree member, ClusterStatus.PodStatus pod) {
+    return Stream.of(
+            pod.name(),
+            member.text("id"),
+            member.text("role"),
+            member.is("healthy") ? "yes" : "no",
+            member.text("lag"),
+            member.text("version"),
+            pod.state(),
+            Long.toString(pod.restarts()),
+            pod.node())
+        .map(StatusCommand::cell)
+        .toArray(String[]::new);
+  }
+
+  private static String cell(String text) {
+    return text.isEmpty() ? "-" : text;
+  }
+}

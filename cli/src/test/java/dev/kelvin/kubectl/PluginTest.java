@@ -1,0 +1,290 @@
+package dev.kelvin.kubectl;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kelvin.cli.Main;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The commands that need no node, with a stand-in for kubectl. */
+@Timeout(60)
+class PluginTest {
+  private static final String DEMO = "get kvclusters.kelvin.dev demo";
+  private static final String COPY = "get kvclusters.kelvin.dev copy";
+  private static final String BACKUP = "backup: {target: {url: 's3://b/demo'}}";
+  private static final String READY =
+      "conditions: [{type: Ready, status: 'True'}, {type: Available, status: 'True'}]";
+
+  @TempDir Path dir;
+  private String kubectl;
+  private String out;
+  private String err;
+
+  @BeforeEach
+  void install() throws IOException {
+    kubectl =
+        Files.createSymbolicLink(
+                dir.resolve("kubectl"), Path.of("src/test/resources/kubectl").toAbsolutePath())
+            .toString();
+    answer("config view", "staging");
+    answer(DEMO, cluster("demo", BACKUP, READY));
+    answer("get pods", pods("old", "True"));
+  }
+
+  private void answer(String request, String text) throws IOException {
+    Files.writeString(dir.resolve(request), text);
+  }
+
+  private String read(String file) throws IOException {
+    return Files.readString(dir.resolve(file));
+  }
+
+  private static String cluster(String name, String spec, String status) {
+    return "{kind: KvCluster, metadata: {name: %s, namespace: shop, generation: 1}, spec: {replicas: 1, %s}, status: {observedGeneration: 1, clusterId: c1, %s}}"
+        .formatted(name, spec, status);
+  }
+
+  private static String pods(String uid, String ready) {
+    return "{items: [{metadata: {name: demo-0, uid: %s}, status: {conditions: [{type: Ready, status: '%s'}]}}]}"
+        .formatted(uid, ready);
+  }
+
+  private void run(int exit, String line) {
+    var output = new ByteArrayOutputStream();
+    var errors = new ByteArrayOutputStream();
+    int code =
+        Main.run(
+            Plugin.program(kubectl),
+            line.split(" "),
+            Map.of(),
+            InputStream.nullInputStream(),
+            output,
+            new PrintStream(errors, true, UTF_8));
+    out = output.toString(UTF_8);
+    err = errors.toString(UTF_8);
+    assertEquals(exit, code, out + err);
+  }
+
+  private static void assertHas(String text, String... parts) {
+    for (var part : parts) {
+      assertTrue(text.contains(part), part + " is not in " + text);
+    }
+  }
+
+  @Test
+  void aCommandKeepsItsContextAndNamespace() throws IOException {
+    run(0, "status demo");
+    assertHas(read("calls").lines().toList().getLast(), "--context=staging --namespace=shop");
+    run(0, "-n shop status demo --context live --kubeconfig=k -o json");
+    assertHas(
+        read("calls"),
+        "demo --ignore-not-found --output=json --context=live --kubeconfig=k --namespace=shop");
+    assertTrue(Tree.parse(out).is("ready"));
+  }
+
+  @Test
+  void statusBeginsWithWhatIsWrong() throws IOException {
+    answer(
+        DEMO,
+        cluster(
+            "demo",
+            BACKUP,
+            "members: [{pod: demo-1, id: a1}], conditions: [{type: Available, status: 'False', message: 'too few'}, {type: Degraded, status: 'True', reason: QuorumLost, message: 'too few answer'}]"));
+    run(1, "status demo");
+    assertTrue(out.startsWith("shop/demo does not serve.\n  QuorumLost: too few answer\n\n"), out);
+    assertHas(out, "NoPod", "demo-0");
+  }
+
+  @Test
+  void statusDoesNotTrustAnAbsentOperator() throws IOException {
+    answer("get pods", pods("old", "False"));
+    run(1, "status demo");
+    assertHas(out, "StatusOutdated", "demo-0 is not ready");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      status other | | 3 | has no KvCluster other
+      status -- --all | | 2 | lower-case letters
+      etcdctl version | | 2 | unknown command
+      ctl demo -- admin status | | 2 | kubectl exec demo-0
+      ctl demo -- get k | | 5 | no running pod
+      backup demo | tls: {} | 1 | has no spec.backup
+      restart demo --timeout soon | | 2 | must be a duration
+      restart demo | paused: true | 1 | is paused
+      restart demo | storage: {ephemeral: Disk} | 1 | would end with its only pod
+      restore copy | | 2 | --from CLUSTER
+      restore demo --from demo | | 1 | demo exists
+      restore earlier --from demo | | 1 | data in data-earlier-2
+      restore copy --from demo --at 2027-01-02T14:02:00 | | 2 | needs a zone
+      restore copy --from demo --at 5 --backup b | | 2 | leave out --at
+      """)
+  void aMistakeIsExplainedAndChangesNothing(String line, String spec, int exit, String words)
+      throws IOException {
+    answer(DEMO, cluster("demo", Objects.requireNonNullElse(spec, BACKUP), READY));
+    answer("get persistentvolumeclaims", "{items: [{metadata: {name: data-earlier-2}}]}");
+    answer("calls", "");
+    run(exit, line);
+    assertHas(err, words);
+    assertTrue(read("calls").lines().allMatch(call -> call.matches("(get|config) .*")));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      phase: Completed, revision: 7 | 1m | 0 | is Completed: revision 7
+      phase: Failed, message: BucketMissing | 1m | 1 | is Failed: BucketMissing
+      phase: Running | 1ms | 1 | not done after 1ms
+      """)
+  void backupWaitsForTheResult(String status, String timeout, int exit, String words)
+      throws IOException {
+    answer("create", "{metadata: {name: b}, status: {phase: Pending}}");
+    answer("get kvbackups.kelvin.dev b", "{metadata: {name: b}, status: {%s}}".formatted(status));
+    run(exit, "backup demo --timeout " + timeout);
+    assertHas(out + err, words);
+  }
+
+  @Test
+  void restartWaitsForNewPods() throws IOException {
+    run(1, "restart demo --timeout 1ms");
+    answer("get pods.next", pods("new", "True"));
+    run(0, "restart demo");
+  }
+
+  @Test
+  void aRestoredCopySharesNoTargetAndNoAddress() throws IOException {
+    answer(
+        DEMO,
+        cluster(
+            "demo",
+            BACKUP
+                + ", tls: {secretName: own}, auth: {}, services: {}, recovery: {}, bootstrap: {fromEtcd: {}}",
+            READY));
+    answer("create", cluster("copy", "tls: {}", READY + ", restored: {revision: 9}"));
+    answer(COPY + ".next", read("create"));
+    run(0, "restore copy --from demo --at 2027-01-02T15:02+01:00");
+    assertHas(out, "with revision 9");
+    assertHas(err, "spec.backup, spec.services, spec.tls.secretName");
+    assertEquals(
+        Tree.parse(
+            "{replicas: 1, tls: {}, auth: {}, bootstrap: {fromBackup: {target: {url: 's3://b/demo'}, timeline: c1, at: '2027-01-02T14:02:00Z'}}}"),
+        Tree.parse(read("input")).at("spec"));
+  }
+
+  @Test
+  void aLostClusterComesBackFromItsManifestWithItsTarget() throws IOException {
+    answer("create", "{kind: Secret}\n" + cluster("lost", BACKUP, READY));
+    run(0, "restore lost -f lost.yaml --dry-run");
+    assertEquals("s3://b/demo", Tree.parse(out).text("spec.backup.target.url"));
+  }
+
+  @Test
+  void aRestoreThatFailsSaysWhy() throws IOException {
+    answer(
+        "create",
+        cluster(
+            "copy",
+            "tls: {}",
+            "conditions: [{type: Stalled, status: 'True', reason: RestoreFails, message: WrongCredentials}]"));
+    run(1, "restore copy --from demo");
+    assertHas(err, "RestoreFails: WrongCredentials");
+  }
+
+  @Test
+  void theReportOfABrokenClusterHasNoSecret() throws IOException {
+    answer(
+        DEMO,
+        cluster(
+            "demo",
+            """
+        backup: {target: {endpoint: 'https://ann:hush-1@s3'}},
+        pod: {annotations: {vault: hush-2}, volumes: [{name: v, csi: {volumeAttributes: {key: hush-3}}}],
+          env: [{name: KELVIN_ROOT_PASSWORD, value: hush-4}, {name: KELVIN_MAX_TXN_OPS, value: '4711'}]}
+        """,
+            "conditions: [{type: Degraded, status: 'True', message: 'it said hush-5-at-exit'}]"));
+    answer(
+        "get pods",
+        """
+        {items: [{kind: Pod,
+          metadata: {name: demo-0, namespace: shop, annotations: {'kubectl.kubernetes.io/last-applied-configuration': hush-6}},
+          spec: {containers: [{name: kelvin, env: [{name: OTHER, value: hush-7-long}]}, {name: side, args: [hush-8]}]},
+          status: {containerStatuses: [{name: kelvin, restartCount: 1},
+            {name: side, state: {terminated: {message: hush-5-at-exit}}}]}}]}
+        """);
+    answer("get pods.next", "{items: [{metadata: {name: operator, namespace: system}}]}");
+    answer(
+        "get events",
+        """
+        {items: [{involvedObject: {kind: Pod, name: demo-0, fieldPath: 'spec.containers{side}'}, message: hush-9},
+          {involvedObject: {kind: Pod, name: other}, message: hush-10},
+          {involvedObject: {kind: KvCluster, name: demo}, message: founded}]}
+        """);
+    answer(
+        "logs demo-0", "Picked up JDK_JAVA_OPTIONS: -Dp=hush-11\ndisk short: hush-4 hush-7-long\n");
+    answer("logs operator", "INFO shop/demo: is to join\nINFO bank/hush: is to leave\n");
+    answer("get jobs.error", "Forbidden");
+    answer("port-forward demo-0 :2381.error", "pod is not running");
+    var file = dir.resolve("report.zip");
+
+    run(0, "report demo -f " + file);
+
+    var all = new StringBuilder();
+    try (var zip = new ZipFile(file.toFile())) {
+      for (var entry : zip.stream().toList()) {
+        all.append(entry.getName())
+            .append(new String(zip.getInputStream(entry).readAllBytes(), UTF_8));
+      }
+    }
+    assertFalse(all.toString().contains("hush"), all::toString);
+    assertHas(
+        all.toString(),
+        "4711",
+        "founded",
+        "disk short",
+        "kelvin.previous.log",
+        "is to join",
+        "Forbidden",
+        "pod is not running");
+    assertFalse(read("calls").matches("(?s).*(get secret|=side).*"));
+    run(1, "report demo -f " + file);
+    assertHas(err, "exists");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "res, restore restart :4",
+    "'-n shop status ', demo :4",
+    "restore new --from=d, demo :4",
+    "console demo --lo, --login :4",
+    "'status demo -o ', json :4",
+    "ctl demo -- lease gr, grant :4",
+    "'restore new -f ', :0"
+  })
+  void wordsAreCompleted(String typed, String offered) throws IOException {
+    answer("get kvclusters.kelvin.dev", "{items: [{metadata: {name: demo}}]}");
+    var lines = Completions.of(Plugin.program(kubectl), List.of(typed.split(" ", -1)), kubectl);
+    assertEquals(offered, lines.replaceAll("(\t.*)?\n", " ").strip());
+  }
+}
