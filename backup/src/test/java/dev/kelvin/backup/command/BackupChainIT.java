@@ -218,12 +218,14 @@ class BackupChainIT {
       var before = writeParts(writer, 2);
       try (var elsewhere =
           new SteppedWriter(Files.createDirectory(directory.resolve("elsewhere")), nodes.client)) {
-        nodes.compact(writeParts(elsewhere, 3).revision());
+        long revision = writeParts(elsewhere, 3).revision();
         elsewhere.moveHold();
+        nodes.compact(revision);
       }
       var after = writeParts(writer, 3);
 
-      assertTrue(backup.run("list").out().contains("GAP       revision " + before.revision()));
+      var listed = backup.run("list").out();
+      assertTrue(listed.contains("GAP       revision " + before.revision()), listed);
       var verified = backup.run("verify");
       assertTrue(verified.exit() == 0 && verified.err().contains("has a gap"), verified.err());
       backup.restoreFails(

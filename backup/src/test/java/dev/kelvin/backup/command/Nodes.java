@@ -74,8 +74,11 @@ final class Nodes implements AutoCloseable {
             .build());
   }
 
+  /** Returns when the node has removed all that no backup holds. */
   void compact(long revision) {
-    client.call(Method.COMPACT, CompactionRequest.newBuilder().setRevision(revision).build());
+    client.call(
+        Method.COMPACT,
+        CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
   }
 
   /** Returns a past time by which the leader has dated the last put. */
