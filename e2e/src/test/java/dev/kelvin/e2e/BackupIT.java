@@ -49,7 +49,14 @@ class BackupIT {
     run(APP, "put price 10");
     aSnapshotIsTakenOnRequest();
     run(APP, "put price 20");
-    var moment = awaitBackupOf(3);
+    // A restore by time goes by the leader's marks, which can be uploaded later than their writes.
+    Await.until(
+        "the leader has dated the price",
+        PATIENCE,
+        () -> run(APP, "history price --limit 1 -w json"),
+        version -> version.contains("\"time\":"));
+    run(APP, "put dated yes");
+    var moment = awaitBackupOf(4);
     run(APP, "del price");
     DEMO.awaitField("backup.lastTest.restored", "true");
     var past = new Cluster(OUTSIDE, "past");
@@ -73,9 +80,7 @@ class BackupIT {
         DEMO.kelvin(APP, "get clock --rev " + DEMO.field("restored.revision"))
             .output()
             .contains("compacted"));
-    assertTrue(
-        Long.parseLong(DEMO.field("backup.restorableTo.revision")) > 1_000_000_000,
-        "the backup goes on");
+    awaitBackupOf(1_000_000_001);
 
     assertEquals("NoRisk", DEMO.status().condition("AtRisk").reason());
 
@@ -143,8 +148,8 @@ class BackupIT {
     Await.until(
         "revision %d is backed up".formatted(revision),
         PATIENCE,
-        () -> Long.parseLong(DEMO.field("backup.restorableTo.revision")),
-        reached -> reached >= revision);
+        () -> DEMO.field("backup.restorableTo.revision"),
+        reached -> !reached.isEmpty() && Long.parseLong(reached) >= revision);
     return DEMO.field("backup.restorableTo.time");
   }
 

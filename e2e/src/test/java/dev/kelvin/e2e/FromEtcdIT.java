@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -107,7 +108,11 @@ class FromEtcdIT {
     assertSays("corrupt", etcd.attempt(LOGIN + APP + " put app/k late"));
     assertEquals(0, LIVE.kelvin(APP, "put app/k fourth").exit());
     assertSays("third", LIVE.kelvin(APP, "get app/k --rev 4"));
-    assertEquals("", SCENARIO.kubectl("get deployments -o name"));
+    Await.until(
+        "the follower is deleted",
+        Duration.ofMinutes(2),
+        () -> SCENARIO.kubectl("get deployments -o name"),
+        String::isEmpty);
     assertRefused("cannot be abandoned", () -> edit("\"abandon\": true"));
   }
 

@@ -225,7 +225,7 @@ class MigrationIT {
       shell("cd %s && mv member member.restoring".formatted(founder.name));
       assertRefuses(founder, "restore again", both);
       founder.wipe();
-      nodes.getLast().start(both);
+      nodes.getLast().start(both).awaitPeerPort();
       assertRefuses(founder, "restore the same snapshot here", both);
     }
   }

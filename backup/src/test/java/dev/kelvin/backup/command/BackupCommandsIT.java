@@ -168,10 +168,9 @@ class BackupCommandsIT {
       node.kill();
       node.wipe();
       Files.move(copy, data);
+      node.await("a later time", Duration.ofSeconds(2), () -> Instant.now().isAfter(beyondSkew));
       node.start().awaitReady();
       backup.fails("Failed", "behind its backup", "save");
-
-      node.await("a later time", Duration.ofSeconds(2), () -> Instant.now().isAfter(beyondSkew));
       for (int i = 0; i < 2; i++) {
         nodes.put("second future " + i, "");
         nodes.awaitMark();
