@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members that get new addresses while they cannot hear of each other. */
+@Tag("beside-others")
 @Tag("slow")
 class AddressChangeIT {
   @TempDir Path dir;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kelvin migrate} between a real etcd and Kelvin. */
+@Tag("beside-others")
 @Tag("slow")
 class LiveMigrationIT {
   @TempDir Path dir;

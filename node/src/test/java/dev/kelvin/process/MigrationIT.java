@@ -41,6 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Data goes from a real etcd to Kelvin and back. */
+@Tag("beside-others")
 @Tag("slow")
 class MigrationIT {
   private static final KelvinCommand KELVIN = new KelvinCommand("");

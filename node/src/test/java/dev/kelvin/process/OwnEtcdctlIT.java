@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the same scripts with the etcdctl of Kelvin and that of etcd, against one node. */
+@Tag("beside-others")
 @Tag("slow")
 class OwnEtcdctlIT {
   /** Numbers that grow with each write. */

@@ -274,6 +274,8 @@ class RollingUpgrade {
           new ProcessBuilder(
                   java,
                   "--sun-misc-unsafe-memory-access=allow",
+                  "-XX:+UseSerialGC",
+                  "-XX:TieredStopAtLevel=1",
                   "-jar",
                   PROGRAM.toString(),
                   "--endpoints",

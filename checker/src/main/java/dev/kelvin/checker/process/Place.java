@@ -24,6 +24,7 @@ public record Place(
 
   /** The same place for a Kelvin node whose limits do not depend on the machine. */
   public Place withHeap(int mib) {
-    return startedBy(List.of("env", "KELVIN_JAVA_OPTS=-Xmx" + mib + "m"));
+    return startedBy(
+        List.of("env", "KELVIN_JAVA_OPTS=" + ServerProcess.javaOptions() + " -Xmx" + mib + "m"));
   }
 }

@@ -131,8 +131,13 @@ public abstract class ServerProcess implements AutoCloseable {
     var environment = builder.environment();
     environment.keySet().removeIf(name -> name.matches("(KELVIN|ETCD|ETCDCTL)_.*"));
     environment.put("JAVA_HOME", System.getProperty("java.home"));
-    environment.put("KELVIN_JAVA_OPTS", System.getProperty("kelvin.node.jvm", ""));
+    environment.put("KELVIN_JAVA_OPTS", javaOptions());
     return builder;
+  }
+
+  /** What the build adds to the options of the JVMs that its tests start. */
+  static String javaOptions() {
+    return System.getProperty("kelvin.node.jvm", "");
   }
 
   public final boolean alive() {
