@@ -9,12 +9,13 @@ JDK := $(shell for d in $(jdk_candidates); do \
 MVN = JAVA_HOME="$(JDK)" bin/maven -q
 # Packages these modules, quietly.
 BUILD = @JAVA_HOME="$(JDK)" bin/build
+BUILD_IMAGES = $(MAKE) --no-print-directory image
 # Runs tests with these arguments of Maven, and ends with what was slow or skipped.
 RUN_TESTS = @JAVA_HOME="$(JDK)" bin/run-tests $@
 # Runs tests of the node and of backups as they were built last. The phase only lets the modules find each other.
 NODE_TESTS = $(RUN_TESTS) -pl backup -am compile -Dmaven.main.skip -Dprotobuf.skip -Dspotless.check.skip \
   failsafe:integration-test@alone failsafe:integration-test@beside-others failsafe:verify
-E2E_TESTS = $(RUN_TESTS) -Pe2e -pl e2e -am verify -Dtest=none
+E2E_TESTS = $(RUN_TESTS) -Pe2e -pl e2e -am verify -Dtest=none $(E2E_OPTIONS)
 
 # Simulation: how many fresh seeds, or the one to replay.
 SEEDS ?= 1000
@@ -75,10 +76,13 @@ compatibility: jdk ## upgrades a cluster of the last release to this build, and 
 	$(NODE_TESTS) -Dit.test=RollingUpgrade
 
 soak: sim chaos differential fuzz ## runs sim, chaos, differential, fuzz, the long forms of other tests, and the upgrade from the first release
-	$(RUN_TESTS) -pl node,operator -am verify '-Dkelvin.test.tags=any() | none()' \
+	$(RUN_TESTS) -pl backup,operator -am verify '-Dkelvin.test.tags=any() | none()' \
 	  -Dtest=RandomNetworkTest,DurableLogTest,FullDiskTest,ModelClusterTest \
 	  -Draft.seeds=$(SEEDS) -Dkelvin.log.seeds=$(SEEDS) -Dkelvin.operator.seeds=$(SEEDS) \
-	  -Dit.test=EtcdctlToolsIT,PlannedChangesIT,RollingUpgrade -Dkelvin.stops=10 -Dkelvin.upgrade.from=8a728fc
+	  -Dit.test=EtcdctlToolsIT,PlannedChangesIT,RollingUpgrade,FullMemoryIT,BackupFaultsIT \
+	  -Dkelvin.stops=10 -Dkelvin.upgrade.from=8a728fc -Dkelvin.outage.seconds=60
+	@$(MAKE) --no-print-directory e2e TEST=OperatorFaultsIT,ApiServerMigrationIT,ThreeNodesIT \
+	  E2E_OPTIONS='-Dkelvin.operator.halts=before,after -Dkelvin.migration.objects=10000 -Dkelvin.check.rate=100'
 
 sim: jdk ## simulates clusters with faults: SEEDS=1000 clusters, or one again with SEED=n
 	@$(MVN) -pl node -am test-compile
@@ -125,7 +129,7 @@ e2e: jdk ## tests on a real Kubernetes: K3s in Docker, or KUBECONFIG with E2E_KU
 	@[ "$$E2E_KUBECONFIG" != true ] || JAVA_HOME="$(JDK)" bin/build -pl cli -am
 	@[ "$$E2E_KUBECONFIG" = true ] || docker version >/dev/null 2>&1 || { echo "make e2e: needs Docker to start K3s in," \
 	  "and none answers; or a cluster: E2E_KUBECONFIG=true KUBECONFIG=FILE" >&2; exit 1; }
-	@[ "$$E2E_KUBECONFIG" = true ] || $(MAKE) --no-print-directory image
+	@[ "$$E2E_KUBECONFIG" = true ] || $(BUILD_IMAGES)
 	$(E2E_TESTS) '-Dit.test=$(if $(TEST),$(TEST),*IT,!PackagesIT)'
 
 manifests: ## writes deploy/kelvin-operator.yaml, and the copy of crds/ in the chart (needs helm)

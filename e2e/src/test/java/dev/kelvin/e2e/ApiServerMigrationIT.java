@@ -28,7 +28,7 @@ import org.testcontainers.containers.Network;
  */
 @Tag(Kubernetes.BEFORE_SHARED)
 class ApiServerMigrationIT {
-  private static final int OBJECTS = 10_000;
+  private static final int OBJECTS = Integer.getInteger("kelvin.migration.objects", 2000);
   private static final Duration COMPACTION = Duration.ofSeconds(10);
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A cluster with TLS and users comes back from a real S3 server after its namespace was deleted
  * under load.
  */
+@Order(Kubernetes.LONG_RUNNING)
 class BackupIT {
   @RegisterExtension static final Scenario SCENARIO = new Scenario();
   @RegisterExtension static final Scenario OUTSIDE = new Scenario(Kubernetes::get, "-outside");

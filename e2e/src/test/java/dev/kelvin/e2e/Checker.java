@@ -24,6 +24,9 @@ final class Checker {
   private static final String TIMEOUT_SECONDS =
       Objects.requireNonNullElse(System.getenv("KELVIN_CHECK_TIMEOUT"), "5");
 
+  /** Low, so that several scenarios fit on two cores. */
+  private static final int REQUESTS_PER_SECOND = Integer.getInteger("kelvin.check.rate", 25);
+
   /** The client's exit codes. */
   private static final int FINE = 0;
 
@@ -72,7 +75,7 @@ final class Checker {
           containers:
           - name: checker
             image: %s
-            args: [--endpoints, "%s-client:2379", --rate, "100", --timeout, "%s"%s]
+            args: [--endpoints, "%s-client:2379", --rate, "%d", --timeout, "%s"%s]
             securityContext:
               allowPrivilegeEscalation: false
               readOnlyRootFilesystem: true
@@ -81,7 +84,13 @@ final class Checker {
           volumes: [{name: tls, secret: {secretName: %s-client-tls, optional: true}}]
         END
         """
-            .formatted(Kubernetes.image("client"), cluster, TIMEOUT_SECONDS, options, cluster));
+            .formatted(
+                Kubernetes.image("client"),
+                cluster,
+                REQUESTS_PER_SECOND,
+                TIMEOUT_SECONDS,
+                options,
+                cluster));
     var checker = new Checker(scenario);
     Await.until(
         "the checker checks",

@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import org.testcontainers.containers.ContainerLaunchException;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
@@ -27,6 +29,7 @@ final class ControlPlane implements AutoCloseable {
   private static final String TOKENS = "/etc/kubernetes/tokens.csv";
   private static final String KUBECONFIG = "/etc/kubernetes/kubeconfig";
   private static final int PORT = 6443;
+  private static final Map<String, Boolean> IN_GIVEN_IMAGE = new ConcurrentHashMap<>();
 
   private final List<GenericContainer<?>> containers = new ArrayList<>();
   private final Kubernetes kubernetes;
@@ -96,7 +99,10 @@ final class ControlPlane implements AutoCloseable {
   /** The image that {@code KELVIN_K3S_IMAGE} names, if it has the program; else the other. */
   static DockerImageName image(String program, String otherwise) {
     var given = System.getenv("KELVIN_K3S_IMAGE");
-    return DockerImageName.parse(given != null && has(given, program) ? given : otherwise);
+    return DockerImageName.parse(
+        given != null && IN_GIVEN_IMAGE.computeIfAbsent(program, _ -> has(given, program))
+            ? given
+            : otherwise);
   }
 
   private static boolean has(String image, String program) {

@@ -116,7 +116,7 @@ final class Members implements AutoCloseable {
 
   /** Tells a Kelvin node what to do with itself. */
   private void care(int member, String task) {
-    var command = "java -Xmx64m -jar /opt/kelvin/kelvin.jar care " + task;
+    var command = "kelvin care " + task;
     try {
       var said = containers.get(member).execInContainer(command.split(" "));
       if (said.getExitCode() != 0) {

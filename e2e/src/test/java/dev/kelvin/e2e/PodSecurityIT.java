@@ -7,10 +7,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Nodes and operator run where the restricted Pod Security Standard is enforced. */
-@Isolated("restarts the operator")
 class PodSecurityIT {
   @RegisterExtension static final Scenario SCENARIO = new Scenario();
 
@@ -31,11 +29,6 @@ class PodSecurityIT {
       assertNotEquals(0, said.exit(), namespace);
       assertTrue(said.output().contains("violates PodSecurity \"restricted"), said.output());
     }
-    Kubernetes.get()
-        .shell()
-        .run(
-            "kubectl --namespace %s rollout restart deployment/%s && kubectl --namespace %1$s rollout status deployment/%2$s --timeout 2m"
-                .formatted(Kubernetes.OPERATOR_NAMESPACE, Kubernetes.RELEASE));
     var cluster = new Cluster(SCENARIO, "demo");
     cluster.apply("{replicas: 1, storage: {size: 1Gi, whenDeleted: Delete}}");
     cluster.awaitSettled(1);

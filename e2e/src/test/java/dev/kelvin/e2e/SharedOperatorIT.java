@@ -21,7 +21,8 @@ class SharedOperatorIT {
 
   @BeforeAll
   static void twoReleases() {
-    Kubernetes.get().withOperator();
+    // For the resource types and the namespace.
+    Kubernetes.get().withOperator("--set replicas=0");
     Kubernetes.get().withoutOperator();
     var shell = Kubernetes.get().shell();
     for (var namespace : new String[] {OTHER, GONE}) {

@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A running cluster gets TLS, another CA and other certificates, and gives TLS up again. */
+@Order(Kubernetes.LONG_RUNNING)
 class TlsIT {
   @RegisterExtension static final Scenario SCENARIO = new Scenario();
 

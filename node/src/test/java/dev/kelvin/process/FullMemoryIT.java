@@ -34,8 +34,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes of which clients want more than they have. */
 @Tag("slow")
@@ -56,9 +54,18 @@ class FullMemoryIT {
     return new NodeProcess(dir, name, Place.onLoopback().startedBy(List.of("env", variable)));
   }
 
-  @ParameterizedTest
-  @CsvSource({"KELVIN_JAVA_OPTS=-Xmx256m, 768", "KELVIN_MEMORY=512MiB, 512"})
-  void allKindsOfClientsFillOneNodeTogether(String size, long processMib) throws Exception {
+  @Test
+  void allKindsOfClientsFillOneNodeTogether() throws Exception {
+    fill("KELVIN_MEMORY=512MiB", 512);
+  }
+
+  @Test
+  @Tag("release")
+  void allKindsOfClientsFillANodeWithAGivenHeap() throws Exception {
+    fill("KELVIN_JAVA_OPTS=-Xmx256m", 768);
+  }
+
+  private void fill(String size, long processMib) throws Exception {
     try (var node = node("n1", size)) {
       node.start("--bootstrap", "--listen-cache", cache, "--listen-json", json).awaitReady();
       Bulk.write(List.of(node), 64, 2048);

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** A backup under load, while the leader, the writer and S3 fail. */
 @Tag("slow")
 class BackupFaultsIT {
-  private static final int OUTAGE_SECONDS = 60;
+  /** Longer than the interval at which a writer moves its hold. */
+  private static final int OUTAGE_SECONDS = Integer.getInteger("kelvin.outage.seconds", 15);
 
   @TempDir Path directory;
 
