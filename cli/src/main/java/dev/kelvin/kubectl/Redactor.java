@@ -44,7 +44,9 @@ final class Redactor {
           "securityContext");
   private static final Set<String> VOLUME_FIELDS =
       Set.of("name", "secret", "configMap", "emptyDir", "persistentVolumeClaim", "projected");
-  private static final Pattern JVM_OPTIONS = Pattern.compile("(Picked up \\w+: ).*");
+
+  /** Of a JVM's options, or of the last words of a container, which can be a sidecar. */
+  private static final Pattern QUOTATION = Pattern.compile("(Picked up \\w+: |, exit code \\d+: ).*");
   private static final Pattern URL_USER = Pattern.compile("://[^/\\s]+@");
 
   /** The longest first, because one can contain another. */
@@ -122,7 +124,7 @@ final class Redactor {
   }
 
   String scrub(String text) {
-    var scrubbed = JVM_OPTIONS.matcher(text).replaceAll("$1" + MARK);
+    var scrubbed = QUOTATION.matcher(text).replaceAll("$1" + MARK);
     for (var secret : secrets) {
       scrubbed = scrubbed.replace(secret, MARK);
     }

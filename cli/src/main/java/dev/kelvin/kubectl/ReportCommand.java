@@ -55,6 +55,9 @@ final class ReportCommand {
   /** How a line of the operator's log names a cluster. */
   private static final Pattern ANY_CLUSTER = Pattern.compile("(^| )[-a-z0-9]+/[-a-z0-9]+: ");
 
+  /** Where a record of that log begins. A stack trace belongs to the line before it. */
+  private static final Pattern LOG_RECORD = Pattern.compile("(?m)^(?=[0-9{])");
+
   private final Cluster cluster;
   private final ZipOutputStream zip;
   private final Redactor redactor = new Redactor();
@@ -207,10 +210,7 @@ final class ReportCommand {
     add(
         path + ".log",
         () ->
-            log(pod, "operator", false)
-                .lines()
-                .filter(line -> line.contains(own) || !ANY_CLUSTER.matcher(line).find())
-                .collect(Collectors.joining("\n", "", "\n")));
+            LOG_RECORD.splitAsStream(log(pod, "operator", false)).filter(text -> text.contains(own) || !ANY_CLUSTER.matcher(text).find()).collect(Collectors.joining()));
   }
 
   private <T> Optional<T> attempt(String name, Part<T> part) {

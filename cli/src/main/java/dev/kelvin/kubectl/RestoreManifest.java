@@ -34,7 +34,7 @@ final class RestoreManifest {
       Option.value(
           "--timeline",
           "ID",
-          "ID of the cluster that has written the backups. Default: that of --from.");
+          "ID of the cluster that has written the backups. Needed if several have the moment.");
   private static final Option IDENTITY =
       Option.value(
           "--identity-secret",
@@ -45,6 +45,10 @@ final class RestoreManifest {
           "--replicas", List.of("1", "3", "5", "7"), "Number of members. Default: as in the spec.");
   static final List<Option> OPTIONS =
       List.of(FROM, FILENAME, AT, BACKUP, TIMELINE, IDENTITY, REPLICAS);
+
+  /** With these, a copy could get the clients of its original, or write where that writes. */
+  private static final List<String> ONLY_FOR_THE_ORIGINAL = List.of("spec.backup", "spec.services", "spec.tls.secretName", "spec.tls.extraNames",
+      "spec.pod.labels", "spec.pod.containers", "spec.inheritedMetadata");
 
   private RestoreManifest() {}
 
@@ -65,20 +69,17 @@ final class RestoreManifest {
     }
     if (!name.equals(source.name())) {
       var owned =
-          Stream.of("spec.backup", "spec.services", "spec.tls.secretName", "spec.tls.extraNames")
-              .filter(source.resource()::has)
+          ONLY_FOR_THE_ORIGINAL.stream().filter(source.resource()::has)
               .toList();
       session.say(
           "%s does not take over from %s: %s"
               .formatted(name, source.name(), String.join(", ", owned)));
-      spec.remove("backup");
-      spec.remove("services");
-      if (spec.get("tls") instanceof JsonObject tls) {
-        tls.remove("secretName");
-        tls.remove("extraNames");
-      }
-    }
-    return Tree.of(
+      for (var field : owned) {
+  var path = field.split("\\.", -1);
+  (path.length == 2 ? spec : spec.getAsJsonObject(path[1])).remove(path[path.length - 1]);
+}
+}
+return Tree.of(
         new TreeMap<>(
             Map.of(
                 "apiVersion",
@@ -118,8 +119,9 @@ final class RestoreManifest {
     from.add("target", source.resource().at("spec.backup.target").json());
     from.add(
         "identitySecretName",
-        choose(given, IDENTITY, source.resource().at("spec.backup.identitySecretName")));
-    from.add("timeline", choose(given, TIMELINE, source.resource().at("status.clusterId")));
+        given.has(IDENTITY.name()) ? new JsonPrimitive(given.text(IDENTITY.name())) : source.resource().at("spec.backup.identitySecretName").json());
+    // The ID in the status is no default: a saved one is outdated, and a cluster can have lost its data.
+if (given.has(TIMELINE.name())) { from.addProperty("timeline", given.text(TIMELINE.name())); }
     if (given.has(BACKUP.name())) {
       var snapshot = snapshot(given, source);
       from.addProperty("at", snapshot.text("revision"));
@@ -135,11 +137,7 @@ final class RestoreManifest {
     return from;
   }
 
-  private static JsonElement choose(Given given, Option option, Tree otherwise) {
-    return given.has(option.name())
-        ? new JsonPrimitive(given.text(option.name()))
-        : otherwise.json();
-  }
+
 
   private static Tree snapshot(Given given, Cluster source) {
     if (given.has(AT.name()) || given.has(TIMELINE.name())) {

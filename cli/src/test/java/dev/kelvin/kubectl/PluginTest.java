@@ -180,7 +180,7 @@ class PluginTest {
         cluster(
             "demo",
             BACKUP
-                + ", tls: {secretName: own}, auth: {}, services: {}, recovery: {}, bootstrap: {fromEtcd: {}}",
+                + ", tls: {secretName: own}, auth: {}, services: {}, pod: {labels: {a: b}}, recovery: {}, bootstrap: {fromEtcd: {}}",
             READY));
     answer("create", cluster("copy", "tls: {}", READY + ", restored: {revision: 9}"));
     answer(COPY + ".next", read("create"));
@@ -189,7 +189,7 @@ class PluginTest {
     assertHas(err, "spec.backup, spec.services, spec.tls.secretName");
     assertEquals(
         Tree.parse(
-            "{replicas: 1, tls: {}, auth: {}, bootstrap: {fromBackup: {target: {url: 's3://b/demo'}, timeline: c1, at: '2027-01-02T14:02:00Z'}}}"),
+            "{replicas: 1, tls: {}, auth: {}, pod: {}, bootstrap: {fromBackup: {target: {url: 's3://b/demo'}, at: '2027-01-02T14:02:00Z'}}}"),
         Tree.parse(read("input")).at("spec"));
   }
 
@@ -223,7 +223,7 @@ class PluginTest {
         pod: {annotations: {vault: hush-2}, volumes: [{name: v, csi: {volumeAttributes: {key: hush-3}}}],
           env: [{name: KELVIN_ROOT_PASSWORD, value: hush-4}, {name: KELVIN_MAX_TXN_OPS, value: '4711'}]}
         """,
-            "conditions: [{type: Degraded, status: 'True', message: 'it said hush-5-at-exit'}]"));
+            "conditions: [{type: Degraded, status: 'True', message: 'it said hush-5-at-exit, exit code 1: hush-5-a'}]"));
     answer(
         "get pods",
         """
@@ -243,7 +243,7 @@ class PluginTest {
         """);
     answer(
         "logs demo-0", "Picked up JDK_JAVA_OPTIONS: -Dp=hush-11\ndisk short: hush-4 hush-7-long\n");
-    answer("logs operator", "INFO shop/demo: is to join\nINFO bank/hush: is to leave\n");
+    answer("logs operator", "2027 INFO shop/demo: is to join\n2027 WARN bank/hush: fails\nCaused by: hush-12\n");
     answer("get jobs.error", "Forbidden");
     answer("port-forward demo-0 :2381.error", "pod is not running");
     var file = dir.resolve("report.zip");

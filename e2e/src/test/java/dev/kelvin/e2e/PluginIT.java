@@ -136,9 +136,11 @@ class PluginIT {
       assertNotEquals(before, DEMO.awaitReadyPod("demo-0"));
       var browser = chromium();
       try {
-        browser.manage().timeouts().implicitlyWait(PATIENCE);
-        browser.get(url);
-        browser.findElement(By.cssSelector("[data-role=leader]"));
+        browser.manage().timeouts().implicitlyWait(Duration.ofSeconds(30));
+        Await.until("the console shows a leader", PATIENCE, () -> {
+          browser.get(url);
+          return browser.findElements(By.cssSelector("[data-role=leader]"));
+        }, leaders -> !leaders.isEmpty());
       } finally {
         browser.quit();
       }

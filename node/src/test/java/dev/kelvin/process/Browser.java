@@ -43,7 +43,7 @@ final class Browser implements AutoCloseable {
         new ChromeDriver(
             new ChromeDriverService.Builder()
                 .usingDriverExecutable(Tools.find("chromedriver").toFile())
-                .usingPort(FreePorts.take())
+                .withTimeout(PATIENCE).usingPort(FreePorts.take())
                 .build(),
             options);
   }

@@ -140,8 +140,7 @@ class ConsoleIT {
 
   @Test
   void aDeletedPrefixComesBack() {
-    var kv = asRoot(node.kv());
-    IntStream.range(100, 250).forEach(i -> kv.put(Feed.put("gone/" + i, "v" + i)));
+    IntStream.range(100, 250).forEach(i -> put("gone/" + i, "v" + i));
     long living = putWithLease("gone/living");
     long ended = putWithLease("gone/ended");
     put("gone0", "stays");
@@ -310,6 +309,7 @@ class ConsoleIT {
     leader.kill();
     browser.awaitText(".notice", leader.name + " does not answer");
     browser.awaitText(".notice", "One more failure would stop the cluster");
+    browser.awaitTexts("[data-role=leader] .badge", "leader");
     browser.awaitTexts("[data-role=leader] b", leader().name);
 
     cluster.nodes.stream()
