@@ -102,7 +102,7 @@
                 </configuration>
               </execution>
               <execution>
-                <!-- On one Kubernetes: three classes at once, and then those that are @Isolated. -->
+                <!-- On one Kubernetes: two classes at once, and then those that are @Isolated. -->
                 <id>shared</id>
                 <goals>
                   <goal>integration-test</goal>
@@ -116,7 +116,7 @@
                       junit.jupiter.execution.parallel.mode.classes.default = concurrent
                       junit.jupiter.execution.parallel.config.executor-service = worker_thread_pool
                       junit.jupiter.execution.parallel.config.strategy = fixed
-                      junit.jupiter.execution.parallel.config.fixed.parallelism = 3
+                      junit.jupiter.execution.parallel.config.fixed.parallelism = 2
                       junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
                     </configurationParameters>
                   </properties>

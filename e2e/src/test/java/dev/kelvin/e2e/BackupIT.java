@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A cluster with TLS and users comes back from a real S3 server after its namespace was deleted
  * under load.
  */
-@Order(Kubernetes.LONG_RUNNING)
+@Order(1)
 class BackupIT {
   @RegisterExtension static final Scenario SCENARIO = new Scenario();
   @RegisterExtension static final Scenario OUTSIDE = new Scenario(Kubernetes::get, "-outside");

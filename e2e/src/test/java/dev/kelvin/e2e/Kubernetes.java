@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Objects;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.k3s.K3sContainer;
@@ -38,12 +37,6 @@ final class Kubernetes {
    * because it takes CPU even when it is idle.
    */
   static final String BEFORE_SHARED = "before-shared";
-
-  /** The order of test classes that begin first, so that they do not run alone in the end. */
-  static final int LONG_RUNNING = 1;
-
-  /** Has programs in Go spend memory to save CPU. */
-  static final Map<String, String> FEWER_COLLECTIONS = Map.of("GOGC", "400");
 
   private static final String K3S =
       Objects.requireNonNullElse(System.getenv("KELVIN_K3S_IMAGE"), "rancher/k3s:v1.34.1-k3s1");
@@ -212,9 +205,7 @@ final class Kubernetes {
 
   /** A server of K3s, which may take its time to start. */
   static K3sContainer k3s() {
-    return new K3sContainer(k3sImage())
-        .withEnv(FEWER_COLLECTIONS)
-        .withStartupTimeout(Duration.ofMinutes(5));
+    return new K3sContainer(k3sImage()).withStartupTimeout(Duration.ofMinutes(5));
   }
 
   static DockerImageName k3sImage() {

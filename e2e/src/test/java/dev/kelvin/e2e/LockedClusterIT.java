@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** New clusters with users: closed from the first moment, and still in the operator's care. */
+@Order(2)
 class LockedClusterIT {
   @RegisterExtension static final Scenario SCENARIO = new Scenario();
 

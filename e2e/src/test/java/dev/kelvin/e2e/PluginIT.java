@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.openqa.selenium.chrome.ChromeOptions;
 /**
  * Every command of {@code kubectl kelvin} on a cluster with TLS and users, with only a kubeconfig.
  */
+@Order(2)
 class PluginIT {
   @RegisterExtension static final Scenario SCENARIO = new Scenario();
 

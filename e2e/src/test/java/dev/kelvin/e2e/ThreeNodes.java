@@ -83,7 +83,6 @@ final class ThreeNodes implements BeforeAllCallback, AfterAllCallback {
           new GenericContainer<>(Kubernetes.k3sImage())
               .withNetwork(network)
               .withCommand("agent")
-              .withEnv(Kubernetes.FEWER_COLLECTIONS)
               .withEnv(Map.of("K3S_URL", "https://%s:6443".formatted(SERVER), "K3S_TOKEN", token))
               .withPrivilegedMode(true)
               .withTmpFs(Map.of("/run", "", "/var/run", ""))

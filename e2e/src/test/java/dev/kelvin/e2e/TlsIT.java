@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A running cluster gets TLS, another CA and other certificates, and gives TLS up again. */
-@Order(Kubernetes.LONG_RUNNING)
+@Order(4)
 class TlsIT {
   @RegisterExtension static final Scenario SCENARIO = new Scenario();
 

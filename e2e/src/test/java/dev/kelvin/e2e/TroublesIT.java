@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kelvin.e2e.Cluster.Status;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * What goes wrong around one cluster is told in its status within seconds, keeps nothing else from
  * being done, and is over when its cause is.
  */
+@Order(3)
 class TroublesIT {
   @RegisterExtension static final Scenario SCENARIO = new Scenario();
 
