@@ -46,7 +46,9 @@ final class Redactor {
       Set.of("name", "secret", "configMap", "emptyDir", "persistentVolumeClaim", "projected");
 
   /** Of a JVM's options, or of the last words of a container, which can be a sidecar. */
-  private static final Pattern QUOTATION = Pattern.compile("(Picked up \\w+: |, exit code \\d+: ).*");
+  private static final Pattern QUOTATION =
+      Pattern.compile("(Picked up \\w+: |, exit code \\d+: ).*");
+
   private static final Pattern URL_USER = Pattern.compile("://[^/\\s]+@");
 
   /** The longest first, because one can contain another. */

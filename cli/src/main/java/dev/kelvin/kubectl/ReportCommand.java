@@ -210,7 +210,10 @@ final class ReportCommand {
     add(
         path + ".log",
         () ->
-            LOG_RECORD.splitAsStream(log(pod, "operator", false)).filter(text -> text.contains(own) || !ANY_CLUSTER.matcher(text).find()).collect(Collectors.joining()));
+            LOG_RECORD
+                .splitAsStream(log(pod, "operator", false))
+                .filter(text -> text.contains(own) || !ANY_CLUSTER.matcher(text).find())
+                .collect(Collectors.joining()));
   }
 
   private <T> Optional<T> attempt(String name, Part<T> part) {

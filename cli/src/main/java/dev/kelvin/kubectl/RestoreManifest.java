@@ -1,6 +1,5 @@
 package dev.kelvin.kubectl;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import dev.kelvin.cli.Exit;
@@ -13,7 +12,6 @@ import dev.kelvin.commandline.UsageException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Derives the KvCluster that a restore creates from the one that has written the backups. */
@@ -47,8 +45,15 @@ final class RestoreManifest {
       List.of(FROM, FILENAME, AT, BACKUP, TIMELINE, IDENTITY, REPLICAS);
 
   /** With these, a copy could get the clients of its original, or write where that writes. */
-  private static final List<String> ONLY_FOR_THE_ORIGINAL = List.of("spec.backup", "spec.services", "spec.tls.secretName", "spec.tls.extraNames",
-      "spec.pod.labels", "spec.pod.containers", "spec.inheritedMetadata");
+  private static final List<String> ONLY_FOR_THE_ORIGINAL =
+      List.of(
+          "spec.backup",
+          "spec.services",
+          "spec.tls.secretName",
+          "spec.tls.extraNames",
+          "spec.pod.labels",
+          "spec.pod.containers",
+          "spec.inheritedMetadata");
 
   private RestoreManifest() {}
 
@@ -68,18 +73,16 @@ final class RestoreManifest {
       spec.addProperty("replicas", given.integer(REPLICAS.name()));
     }
     if (!name.equals(source.name())) {
-      var owned =
-          ONLY_FOR_THE_ORIGINAL.stream().filter(source.resource()::has)
-              .toList();
+      var owned = ONLY_FOR_THE_ORIGINAL.stream().filter(source.resource()::has).toList();
       session.say(
           "%s does not take over from %s: %s"
               .formatted(name, source.name(), String.join(", ", owned)));
       for (var field : owned) {
-  var path = field.split("\\.", -1);
-  (path.length == 2 ? spec : spec.getAsJsonObject(path[1])).remove(path[path.length - 1]);
-}
-}
-return Tree.of(
+        var path = field.split("\\.", -1);
+        (path.length == 2 ? spec : spec.getAsJsonObject(path[1])).remove(path[path.length - 1]);
+      }
+    }
+    return Tree.of(
         new TreeMap<>(
             Map.of(
                 "apiVersion",
@@ -119,9 +122,14 @@ return Tree.of(
     from.add("target", source.resource().at("spec.backup.target").json());
     from.add(
         "identitySecretName",
-        given.has(IDENTITY.name()) ? new JsonPrimitive(given.text(IDENTITY.name())) : source.resource().at("spec.backup.identitySecretName").json());
-    // The ID in the status is no default: a saved one is outdated, and a cluster can have lost its data.
-if (given.has(TIMELINE.name())) { from.addProperty("timeline", given.text(TIMELINE.name())); }
+        given.has(IDENTITY.name())
+            ? new JsonPrimitive(given.text(IDENTITY.name()))
+            : source.resource().at("spec.backup.identitySecretName").json());
+    // The ID in the status is no default: a saved one is outdated, and a cluster can have lost its
+    // data.
+    if (given.has(TIMELINE.name())) {
+      from.addProperty("timeline", given.text(TIMELINE.name()));
+    }
     if (given.has(BACKUP.name())) {
       var snapshot = snapshot(given, source);
       from.addProperty("at", snapshot.text("revision"));
@@ -136,8 +144,6 @@ if (given.has(TIMELINE.name())) { from.addProperty("timeline", given.text(TIMELI
     }
     return from;
   }
-
-
 
   private static Tree snapshot(Given given, Cluster source) {
     if (given.has(AT.name()) || given.has(TIMELINE.name())) {

@@ -243,7 +243,9 @@ class PluginTest {
         """);
     answer(
         "logs demo-0", "Picked up JDK_JAVA_OPTIONS: -Dp=hush-11\ndisk short: hush-4 hush-7-long\n");
-    answer("logs operator", "2027 INFO shop/demo: is to join\n2027 WARN bank/hush: fails\nCaused by: hush-12\n");
+    answer(
+        "logs operator",
+        "2027 INFO shop/demo: is to join\n2027 WARN bank/hush: fails\nCaused by: hush-12\n");
     answer("get jobs.error", "Forbidden");
     answer("port-forward demo-0 :2381.error", "pod is not running");
     var file = dir.resolve("report.zip");

@@ -139,10 +139,14 @@ class PluginIT {
       var browser = chromium();
       try {
         browser.manage().timeouts().implicitlyWait(Duration.ofSeconds(30));
-        Await.until("the console shows a leader", PATIENCE, () -> {
-          browser.get(url);
-          return browser.findElements(By.cssSelector("[data-role=leader]"));
-        }, leaders -> !leaders.isEmpty());
+        Await.until(
+            "the console shows a leader",
+            PATIENCE,
+            () -> {
+              browser.get(url);
+              return browser.findElements(By.cssSelector("[data-role=leader]"));
+            },
+            leaders -> !leaders.isEmpty());
       } finally {
         browser.quit();
       }

@@ -43,7 +43,8 @@ final class Browser implements AutoCloseable {
         new ChromeDriver(
             new ChromeDriverService.Builder()
                 .usingDriverExecutable(Tools.find("chromedriver").toFile())
-                .withTimeout(PATIENCE).usingPort(FreePorts.take())
+                .withTimeout(PATIENCE)
+                .usingPort(FreePorts.take())
                 .build(),
             options);
   }
