@@ -81,8 +81,8 @@ soak: sim chaos differential fuzz ## runs sim, chaos, differential, fuzz, the lo
 	  -Draft.seeds=$(SEEDS) -Dkelvin.log.seeds=$(SEEDS) -Dkelvin.operator.seeds=$(SEEDS) \
 	  -Dit.test=EtcdctlToolsIT,PlannedChangesIT,RollingUpgrade,FullMemoryIT,BackupFaultsIT \
 	  -Dkelvin.stops=10 -Dkelvin.upgrade.from=8a728fc -Dkelvin.outage.seconds=60
-	@$(MAKE) --no-print-directory e2e TEST=OperatorFaultsIT,ApiServerMigrationIT,ThreeNodesIT \
-	  E2E_OPTIONS='-Dkelvin.operator.halts=before,after -Dkelvin.migration.objects=10000 -Dkelvin.check.rate=100'
+	@$(MAKE) --no-print-directory e2e TEST=OperatorFaultsIT,ManyClustersIT,ApiServerIT,ApiServerMigrationIT,ThreeNodesIT \
+	  E2E_OPTIONS='"-Dkelvin.test.tags=any() | none()" -Dkelvin.migration.objects=10000 -Dkelvin.check.rate=100'
 
 sim: jdk ## simulates clusters with faults: SEEDS=1000 clusters, or one again with SEED=n
 	@$(MVN) -pl node -am test-compile
@@ -130,7 +130,7 @@ e2e: jdk ## tests on a real Kubernetes: K3s in Docker, or KUBECONFIG with E2E_KU
 	@[ "$$E2E_KUBECONFIG" = true ] || docker version >/dev/null 2>&1 || { echo "make e2e: needs Docker to start K3s in," \
 	  "and none answers; or a cluster: E2E_KUBECONFIG=true KUBECONFIG=FILE" >&2; exit 1; }
 	@[ "$$E2E_KUBECONFIG" = true ] || $(BUILD_IMAGES)
-	$(E2E_TESTS) '-Dit.test=$(if $(TEST),$(TEST),*IT,!PackagesIT)'
+	$(E2E_TESTS) '-Dit.test=$(if $(TEST),$(TEST),*IT,!PackagesIT,!OperatorFaultsIT,!ManyClustersIT)'
 
 manifests: ## writes deploy/kelvin-operator.yaml, and the copy of crds/ in the chart (needs helm)
 	@bin/manifests

@@ -223,6 +223,7 @@ class ApiServerIT {
   }
 
   @Test
+  @Tag("release")
   void objectsAreCreatedAboutAsFastAsOnEtcd() throws IOException {
     try (var etcd = Members.ofEtcd(NETWORK);
         var besideEtcd = new ControlPlane(NETWORK, etcd.urls(), COMPACTION)) {

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * The operator halts as if killed at every kind of step, and after it again in each thing that it
- * does for a cluster: what comes of it is the same as without.
+ * The operator halts as if killed before and after every kind of step, and after it again in each
+ * thing that it does for a cluster: what comes of it is the same as without.
  */
 @Isolated("replaces the operator")
 class OperatorFaultsIT {
@@ -26,10 +26,6 @@ class OperatorFaultsIT {
   /** Where the operator remembers at which places it has halted. */
   private static final String SPENT = "/tmp/kelvin-operator-faults";
 
-  /** On which sides of a step it halts. {@code make soak} adds "before". */
-  private static final List<String> SIDES =
-      List.of(System.getProperty("kelvin.operator.halts", "after").split(","));
-
   private final Cluster cluster = new Cluster(SCENARIO, "demo");
 
   @BeforeAll
@@ -37,8 +33,7 @@ class OperatorFaultsIT {
     // It is started below, with another command.
     Kubernetes.get()
         .withOperator(
-            "--set replicas=0 --set leaderElection=false --set-json 'env=[{\"name\": \"KELVIN_OPERATOR_FAULT\", \"value\": \"%s:*\"}]'"
-                .formatted(String.join(":*,", SIDES)));
+            "--set replicas=0 --set leaderElection=false --set-json 'env=[{\"name\": \"KELVIN_OPERATOR_FAULT\", \"value\": \"before:*,after:*\"}]'");
     // The kubelet would find it dead, and wait longer and longer before it starts it again.
     var forever =
         "while :; do java @/opt/kelvin-operator/jvm.options -XX:AOTCache=/opt/kelvin-operator/kelvin-operator.aot -jar /opt/kelvin-operator/kelvin-operator.jar; done";
@@ -121,12 +116,11 @@ class OperatorFaultsIT {
     halted("two leave with their volumes", "Remove", "DeleteClaim");
   }
 
-  /** The operator has halted at each of these steps. */
+  /** The operator has halted before and after each of these steps. */
   private static void halted(String during, String... steps) {
     var places = inOperator("ls " + SPENT).lines().toList();
     for (var step : steps) {
-      for (var side : SIDES) {
-        var place = side + "-" + step;
+      for (var place : List.of("before-" + step, "after-" + step)) {
         assertTrue(places.contains(place), "%s: did not halt %s".formatted(during, place));
       }
     }
