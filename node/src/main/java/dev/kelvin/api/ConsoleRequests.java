@@ -34,36 +34,25 @@ public final class ConsoleRequests {
   }
 
   public void folder(FolderRequest request, Exchange exchange) {
-    read(
+    step(
         request,
         exchange,
-        held ->
-            requests
-                .store()
-                .inPool(
-                    Effort.LONG,
-                    held,
-                    permitted(
-                        held,
-                        (catalog, rights) ->
-                            catalog.folder(request, rights.readable(), rights.writable()))));
+        (catalog, rights) -> catalog.folder(request, rights.readable(), rights.writable()));
   }
 
   public void usage(UsageRequest request, Exchange exchange) {
+    step(
+        request,
+        exchange,
+        (catalog, rights) -> catalog.usage(request, rights.readable(), System.currentTimeMillis()));
+  }
+
+  private void step(
+      MessageLite request, Exchange exchange, BiFunction<Catalog, RequestRights, Outcome> work) {
     read(
         request,
         exchange,
-        held ->
-            requests
-                .store()
-                .inPool(
-                    Effort.LONG,
-                    held,
-                    permitted(
-                        held,
-                        (catalog, rights) ->
-                            catalog.usage(
-                                request, rights.readable(), System.currentTimeMillis()))));
+        held -> requests.store().inPool(Effort.LONG, held, permitted(held, work)));
   }
 
   public void leases(LeasePageRequest request, Exchange exchange) {
