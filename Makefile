@@ -22,6 +22,8 @@ SEEDS ?= 1000
 SEED ?=
 # Chaos: how long faults happen to real processes (SEED: the one to schedule them from).
 SECONDS ?= 60
+# Chaos: the milliseconds that are added to each round trip between nodes.
+ROUND_TRIP ?= 0
 # Comparison with etcd, request by request: how many random programs (SEED: the one to draw them from).
 PROGRAMS ?= 2000
 # Fuzzing of the protocols: how many frames (SEED: the one to draw them from).
@@ -90,7 +92,7 @@ sim: jdk ## simulates clusters with faults: SEEDS=1000 clusters, or one again wi
 
 chaos: jdk ## kills, stops and cuts off real nodes: for SECONDS=60, or the same faults again with SEED=n
 	$(BUILD) -pl node -am
-	@JAVA_HOME="$(JDK)" bin/chaos --seconds $(SECONDS) $(if $(SEED),--seed $(SEED))
+	@JAVA_HOME="$(JDK)" bin/chaos --seconds $(SECONDS) --round-trip $(ROUND_TRIP) $(if $(SEED),--seed $(SEED))
 
 differential: jdk ## compares the answers of Kelvin and etcd (on PATH): PROGRAMS=2000, or the same again with SEED=n
 	$(BUILD) -pl node -am

@@ -18,6 +18,8 @@ public final class Chaos {
               "Injects faults into a cluster of real nodes, and checks what its clients saw.")
           .with(
               Option.value("--seconds", "SECONDS", "60", "Time during which faults happen."),
+              Option.value(
+                  "--round-trip", "MILLISECONDS", "0", "Added to each round trip between nodes."),
               TestCommand.SEED,
               Option.flag("--keep", "Keep logs and data even if nothing is wrong."));
 
@@ -34,7 +36,12 @@ public final class Chaos {
     }
     var directory = Path.of("target", "chaos");
     return new ChaosRun(
-            TestCommand.seed(given), seconds, directory, given.flag("--keep"), System.out)
+            TestCommand.seed(given),
+            seconds,
+            given.integer("--round-trip"),
+            directory,
+            given.flag("--keep"),
+            System.out)
         .run()
         .isEmpty();
   }

@@ -12,11 +12,12 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ChaosIT {
   private static final int SECONDS = 8;
+  private static final int ROUND_TRIP_MILLIS = 4;
   private static final Path DIRECTORY = Path.of("target", "chaos");
 
   @Test
   void faultsOfAFixedSeedLeaveNoTrace() throws Exception {
-    var chaos = new ChaosRun(4, SECONDS, DIRECTORY, false, System.out);
+    var chaos = new ChaosRun(4, SECONDS, ROUND_TRIP_MILLIS, DIRECTORY, false, System.out);
     assertEquals(List.of(), chaos.run());
     assumeTrue(chaos.linksCut(), "faults of links need root, ip and tc; the other faults passed");
   }

@@ -77,6 +77,7 @@ final class ChaosRun {
 
   private final long seed;
   private final int seconds;
+  private final int roundTripMillis;
   private final Path directory;
   private final boolean keep;
   private final PrintStream out;
@@ -106,10 +107,12 @@ final class ChaosRun {
    * @param parent of the directory that this run makes
    * @param keep whether to leave that behind although nothing was wrong
    */
-  ChaosRun(long seed, int seconds, Path parent, boolean keep, PrintStream out) throws IOException {
+  ChaosRun(long seed, int seconds, int roundTripMillis, Path parent, boolean keep, PrintStream out)
+      throws IOException {
     this.keep = keep;
     this.seed = seed;
     this.seconds = seconds;
+    this.roundTripMillis = roundTripMillis;
     this.out = out;
     Files.createDirectories(parent);
     directory = Files.createTempDirectory(parent, "run-").toAbsolutePath();
@@ -117,10 +120,12 @@ final class ChaosRun {
 
   /** What is wrong; empty when nothing is. */
   List<String> run() throws IOException, InterruptedException {
-    out.printf("chaos: again with: make chaos SECONDS=%d SEED=%d%n", seconds, seed);
+    out.printf(
+        "chaos: again with: make chaos SECONDS=%d ROUND_TRIP=%d SEED=%d%n",
+        seconds, roundTripMillis, seed);
     var links = links();
     linksCut = links.canBeCut();
-    var cluster = new Cluster(directory, links, this::complain);
+    var cluster = new Cluster(directory, links, roundTripMillis, this::complain);
     // Also after Ctrl-C.
     var hook = new Thread(cluster::close);
     Runtime.getRuntime().addShutdownHook(hook);
@@ -156,7 +161,9 @@ final class ChaosRun {
       out.println("chaos: logs, data and history of the last round are in " + directory);
     }
     if (!violations().isEmpty()) {
-      out.printf("chaos: again with: make chaos SECONDS=%d SEED=%d%n", seconds, seed);
+      out.printf(
+          "chaos: again with: make chaos SECONDS=%d ROUND_TRIP=%d SEED=%d%n",
+          seconds, roundTripMillis, seed);
     }
     return violations();
   }

@@ -32,13 +32,18 @@ final class Cluster implements AutoCloseable {
   private final Consumer<String> complain;
 
   /**
+   * @param roundTripMillis what is added to each round trip between nodes
    * @param complain told of what must not happen
    */
-  Cluster(Path directory, Links links, Consumer<String> complain) {
+  Cluster(Path directory, Links links, int roundTripMillis, Consumer<String> complain)
+      throws IOException {
     this.links = links;
     this.complain = complain;
     for (int i = 0; i < PLACES; i++) {
       members.add(new Member(directory, i, links.place(i)));
+      if (roundTripMillis > 0) {
+        members.getLast().moveAway(roundTripMillis);
+      }
     }
   }
 
@@ -194,7 +199,7 @@ final class Cluster implements AutoCloseable {
   /** A member at the place of this one that is not what runs there; 0 for none. */
   private static long foreign(Member place, Map<Member, StatusResponse> statuses) {
     var own = statuses.get(place);
-    var url = "http://" + place.process.peerAddress();
+    var url = "http://" + place.process.advertisedPeerAddress();
     for (var status : statuses.values()) {
       if (status.getState() == State.VOTER) {
         for (var member : status.getMembersList()) {
@@ -222,7 +227,9 @@ final class Cluster implements AutoCloseable {
         for (var one : listed) {
           if (wanted().stream()
               .noneMatch(
-                  m -> one.getPeerURLsList().contains("http://" + m.process.peerAddress()))) {
+                  m ->
+                      one.getPeerURLsList()
+                          .contains("http://" + m.process.advertisedPeerAddress()))) {
             remove(one.getID(), null);
             return one.getPeerURLsList() + " is still a member";
           }

@@ -1,6 +1,8 @@
 package dev.kelvin.chaos;
 
 import dev.kelvin.checker.client.GrpcEndpoint;
+import dev.kelvin.checker.process.DelayProxy;
+import dev.kelvin.checker.process.FreePorts;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.checker.process.Place;
 import dev.kelvin.proto.care.StatusRequest;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A place for a node: the process, what is on its disk, and what is meant to be there. */
 final class Member implements AutoCloseable {
@@ -32,6 +35,7 @@ final class Member implements AutoCloseable {
   volatile boolean busy;
 
   private volatile boolean blank = true;
+  private Optional<Process> proxy = Optional.empty();
 
   Member(Path directory, int number, Place place) {
     this.number = number;
@@ -41,6 +45,31 @@ final class Member implements AutoCloseable {
 
   String name() {
     return process.name;
+  }
+
+  /**
+   * Puts a proxy before the peer port. It runs at the node's place, so that links can still be cut.
+   */
+  void moveAway(int roundTripMillis) throws IOException {
+    var place = process.place;
+    int port = FreePorts.take();
+    var command = new ArrayList<>(place.launcher());
+    Stream.of(
+            Path.of(System.getProperty("java.home"), "bin", "java"),
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            System.getProperty("java.class.path"),
+            DelayProxy.class.getName(),
+            place.host(),
+            place.peerPort(),
+            port,
+            roundTripMillis)
+        .forEach(word -> command.add(word.toString()));
+    proxy =
+        Optional.of(
+            new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start());
+    process.advertisePeerPort(port);
   }
 
   /** Founds the cluster. */
@@ -104,5 +133,6 @@ final class Member implements AutoCloseable {
   public void close() {
     process.close();
     endpoint.close();
+    proxy.ifPresent(Process::destroyForcibly);
   }
 }

@@ -1,5 +1,6 @@
 package dev.kelvin.process;
 
+import dev.kelvin.checker.process.DelayProxy;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.checker.process.Place;
 import dev.kelvin.checker.process.ServerProcess;
@@ -15,6 +16,8 @@ import java.util.stream.Stream;
 final class LocalCluster implements AutoCloseable {
   final List<NodeProcess> nodes = new ArrayList<>();
   private final Path directory;
+  private final List<DelayProxy> proxies = new ArrayList<>();
+  private boolean distant;
 
   private LocalCluster(Path directory) {
     this.directory = directory;
@@ -35,7 +38,17 @@ final class LocalCluster implements AutoCloseable {
    * @param kelvin {@code bin/kelvin} of the build that runs
    */
   static LocalCluster start(Path kelvin, Path directory, String... options) {
+    return start(new LocalCluster(directory), kelvin, options);
+  }
+
+  /** Nodes that are as far apart as zones. */
+  static LocalCluster startDistant(Path kelvin, Path directory) {
     var cluster = new LocalCluster(directory);
+    cluster.distant = true;
+    return start(cluster, kelvin);
+  }
+
+  private static LocalCluster start(LocalCluster cluster, Path kelvin, String... options) {
     try {
       var first = cluster.add("n1").runs(kelvin);
       first.start(with(options, "--bootstrap")).awaitPeerPort();
@@ -57,6 +70,9 @@ final class LocalCluster implements AutoCloseable {
 
   NodeProcess add(String name) {
     var node = new NodeProcess(directory, name, Place.onLoopback().withHeap(256));
+    if (distant) {
+      proxies.add(DelayProxy.before(node, Duration.ofMillis(4)));
+    }
     nodes.add(node);
     return node;
   }
@@ -95,5 +111,6 @@ final class LocalCluster implements AutoCloseable {
   @Override
   public void close() {
     nodes.forEach(NodeProcess::close);
+    proxies.forEach(DelayProxy::close);
   }
 }

@@ -60,7 +60,7 @@ class RollingUpgrade {
 
   @Test
   void aClusterIsUpgradedAndDowngradedNodeByNodeUnderLoad() throws Exception {
-    try (var cluster = LocalCluster.start(released, dir)) {
+    try (var cluster = LocalCluster.startDistant(released, dir)) {
       var nodes = cluster.nodes;
       long lease = grant(nodes.getFirst(), 10);
       nodes

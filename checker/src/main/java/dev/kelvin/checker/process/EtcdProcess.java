@@ -46,7 +46,7 @@ public final class EtcdProcess extends ServerProcess {
   /** The option that names all members of a new cluster. */
   public static String initialCluster(List<? extends ServerProcess> members) {
     return members.stream()
-        .map(member -> member.name + "=" + member.scheme() + member.peerAddress())
+        .map(member -> member.name + "=" + member.scheme() + member.advertisedPeerAddress())
         .collect(Collectors.joining(",", "--initial-cluster=", ""));
   }
 
@@ -62,7 +62,7 @@ public final class EtcdProcess extends ServerProcess {
             "--listen-client-urls=" + client,
             "--advertise-client-urls=" + client,
             "--listen-peer-urls=" + peer,
-            "--initial-advertise-peer-urls=" + peer,
+            "--initial-advertise-peer-urls=" + scheme() + advertisedPeerAddress(),
             "--log-level=warn"),
         options);
     return this;

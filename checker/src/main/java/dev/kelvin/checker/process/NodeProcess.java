@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -41,21 +42,25 @@ public final class NodeProcess extends ServerProcess {
 
   @Override
   public NodeProcess start(String... options) {
-    run(
-        List.of(
-            program.toString(),
-            "server",
-            "--name",
-            name,
-            "--data-dir",
-            dataDirectory.toString(),
-            "--listen-client",
-            clientAddress(),
-            "--listen-peer",
-            peerAddress(),
-            "--listen-http",
-            httpAddress()),
-        options);
+    var command =
+        new ArrayList<>(
+            List.of(
+                program.toString(),
+                "server",
+                "--name",
+                name,
+                "--data-dir",
+                dataDirectory.toString(),
+                "--listen-client",
+                clientAddress(),
+                "--listen-peer",
+                peerAddress(),
+                "--listen-http",
+                httpAddress()));
+    if (!advertisedPeerAddress().equals(peerAddress())) {
+      command.add("--advertise-peer=" + scheme() + advertisedPeerAddress());
+    }
+    run(command, options);
     return this;
   }
 

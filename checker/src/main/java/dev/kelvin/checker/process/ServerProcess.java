@@ -74,6 +74,8 @@ public abstract class ServerProcess implements AutoCloseable {
   private volatile boolean wanted;
 
   private boolean closed;
+  private int advertisedPeerPort;
+  private List<String> wrapper = List.of();
 
   /**
    * @param parent the directory for the data directory and the log file
@@ -81,6 +83,7 @@ public abstract class ServerProcess implements AutoCloseable {
   ServerProcess(Path parent, String name, Place place) {
     this.name = name;
     this.place = place;
+    advertisedPeerPort = place.peerPort();
     dataDirectory = parent.resolve(name);
     log = parent.resolve(name + ".log");
   }
@@ -96,6 +99,19 @@ public abstract class ServerProcess implements AutoCloseable {
     http = httpClient().sslContext(security.context()).build();
   }
 
+  /**
+   * Makes other members reach this server through a proxy on its host. Call it before the first
+   * start.
+   */
+  public final void advertisePeerPort(int port) {
+    advertisedPeerPort = port;
+  }
+
+  /** Puts a command before that of the next starts. It must leave its process to the server. */
+  public final synchronized void wrapIn(List<String> command) {
+    wrapper = command;
+  }
+
   /** Starts the process. The options follow those for its name, data directory and addresses. */
   public abstract ServerProcess start(String... options);
 
@@ -109,6 +125,7 @@ public abstract class ServerProcess implements AutoCloseable {
     // A connection that was refused for long would wait long before its next attempt.
     disconnect();
     var all = new ArrayList<>(place.launcher());
+    all.addAll(wrapper);
     all.addAll(command);
     all.addAll(List.of(options));
     OPEN.add(this);
@@ -231,6 +248,10 @@ public abstract class ServerProcess implements AutoCloseable {
 
   public final String peerAddress() {
     return place.host() + ":" + place.peerPort();
+  }
+
+  public final String advertisedPeerAddress() {
+    return place.host() + ":" + advertisedPeerPort;
   }
 
   final synchronized ManagedChannel channel(int port) {
