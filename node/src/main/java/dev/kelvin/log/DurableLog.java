@@ -373,11 +373,18 @@ public final class DurableLog implements EntrySource, AutoCloseable {
    * readable.
    */
   public void truncatePrefix(long i) {
+    truncatePrefix(i, false);
+  }
+
+  /**
+   * @param spaceIsShort whether to keep only one file for reuse
+   */
+  public void truncatePrefix(long i, boolean spaceIsShort) {
     change(
         () -> {
           List<Segment> dropped = index.dropPrefix(i);
           if (!dropped.isEmpty()) {
-            files.drop(dropped);
+            files.drop(dropped, spaceIsShort);
           }
         });
   }

@@ -24,7 +24,8 @@ public record LogConfig(long segmentBytes, long cacheBytes, int spareSegments, L
     }
   }
 
+  /** Keeps as many spares as a truncation drops with the default sizes. */
   public LogConfig(long segmentBytes, long cacheBytes) {
-    this(segmentBytes, cacheBytes, 2, new SecureRandom()::nextLong);
+    this(segmentBytes, cacheBytes, 3, new SecureRandom()::nextLong);
   }
 }

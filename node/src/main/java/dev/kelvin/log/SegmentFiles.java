@@ -219,10 +219,15 @@ final class SegmentFiles {
 
   /** Removes segments, the oldest first. Keeps some of their files as spares. */
   void drop(List<Segment> segments) throws IOException {
+    drop(segments, false);
+  }
+
+  void drop(List<Segment> segments, boolean spaceIsShort) throws IOException {
+    int maxSpares = spaceIsShort ? 1 : config.spareSegments();
     long spares = disk.list().stream().filter(n -> n.endsWith(SPARE)).count();
     for (Segment s : segments) {
       s.file.close();
-      if (spares < config.spareSegments() && s.fileSize == config.segmentBytes()) {
+      if (spares < maxSpares && s.fileSize == config.segmentBytes()) {
         spares++;
         disk.rename(s.name(), String.format("%016x%s", s.header.number(), SPARE));
       } else {

@@ -114,7 +114,7 @@ final class BackgroundLoop {
         || (!space.on()
             && (logGrown.get()
                 || trimWanted.get()
-                || log.spareWanted()
+                || spareDue()
                 || stateMachine.hasHousekeeping()
                 || reclaims()));
   }
@@ -164,7 +164,7 @@ final class BackgroundLoop {
       logGrown.set(false);
       return true;
     }
-    if (log.spareWanted()) {
+    if (spareDue()) {
       log.prepareSpare();
       return true;
     }
@@ -183,6 +183,11 @@ final class BackgroundLoop {
       return true;
     }
     return false;
+  }
+
+  /** A log that is about to be truncated gets spares from that, without writing a file of zeros. */
+  private boolean spareDue() {
+    return log.spareWanted() && log.sizeOnDisk() <= cutAt;
   }
 
   private boolean reclaims() {
@@ -233,7 +238,11 @@ final class BackgroundLoop {
 
   private void cutLog() {
     try {
-      stateMachine.flush();
+      // Large values make the store flush by itself. Another flush would add a small file, and with
+      // it merges.
+      if (stateMachine.durable().index() < log.baseWithin(config.maxLogBytes() / 2)) {
+        stateMachine.flush();
+      }
     } catch (NoSpaceException e) {
       // Entries that are durable in the state machine already may take the space that is missing.
       cutDurable();

@@ -186,7 +186,7 @@ final class LogLoop {
 
   private void truncatePrefix(long upTo) {
     long before = log.firstIndex();
-    log.truncatePrefix(upTo);
+    log.truncatePrefix(upTo, space.isShort());
     if (log.firstIndex() > before) {
       space.mayEnd();
       events.logTruncated(log.firstIndex(), log.sizeOnDisk());

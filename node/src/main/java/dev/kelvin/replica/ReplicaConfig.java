@@ -12,8 +12,7 @@ import dev.kelvin.memory.MemoryPool;
  * @param memory has the bytes of these proposals, and of those that other members have forwarded
  * @param maxReads limit on the linearizable reads that are waiting; a power of two
  * @param requestTimeoutTicks time after which a request without outcome fails, in ticks of 10 ms
- * @param maxLogBytes size of the log above which the state machine is flushed and the log is
- *     truncated to half of this size or less
+ * @param maxLogBytes size of the log above which it is truncated to half of this size or less
  * @param keptEntries number of entries that the log keeps for followers that lag, although the
  *     state machine has made them durable. Fewer are kept if they do not fit into half of {@code
  *     maxLogBytes}.

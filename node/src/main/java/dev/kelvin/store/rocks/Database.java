@@ -87,6 +87,10 @@ public class Database {
             .setAtomicFlush(true)
             .setWriteBufferManager(memtables)
             .setRateLimiter(reclaim.rate())
+            // A sync of the Raft log would otherwise wait behind a whole table file.
+            .setBytesPerSync(1 << 20)
+            .setStrictBytesPerSync(true)
+
             // Almost all writes come from the applying thread, so concurrent writes would gain
             // nothing.
             .setAllowConcurrentMemtableWrite(false)
