@@ -3,6 +3,7 @@ package dev.kelvin.peer;
 import com.google.protobuf.ByteString;
 import dev.kelvin.proto.peer.Hello;
 import dev.kelvin.proto.peer.Outgoing;
+import dev.kelvin.proto.peer.Stamps;
 import dev.kelvin.proto.peer.Welcome;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -55,7 +56,7 @@ final class AcceptedStream implements StreamObserver<Outgoing>, FrameStream {
       hello(part.getHello());
     } else {
       delivery
-          .deliver(greeting.remote(), greeting.to(), part.getFrame(), meter)
+          .deliver(greeting.remote(), greeting.to(), part.getFrame(), part.getStamps(), meter)
           .ifPresent(
               why -> {
                 meter.receiveFailed();
@@ -106,8 +107,8 @@ final class AcceptedStream implements StreamObserver<Outgoing>, FrameStream {
   }
 
   @Override
-  public void send(ByteString frame) {
-    var message = Welcome.newBuilder().setFrame(frame).build();
+  public void send(ByteString frame, Stamps stamps) {
+    var message = Welcome.newBuilder().setFrame(frame).setStamps(stamps).build();
     direct.ifPresentOrElse(to -> to.send(message, answers::onNext), () -> answers.onNext(message));
   }
 

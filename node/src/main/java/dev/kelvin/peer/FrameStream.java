@@ -1,6 +1,7 @@
 package dev.kelvin.peer;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.proto.peer.Stamps;
 
 /** A stream that takes frames for a member. Used only on the transport's event loop. */
 interface FrameStream {
@@ -10,5 +11,5 @@ interface FrameStream {
   /** The frame format that both members know. */
   int format();
 
-  void send(ByteString frame);
+  void send(ByteString frame, Stamps stamps);
 }

@@ -138,6 +138,14 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   }
 
   @Override
+  public LinkState links() {
+    return targets.values().stream()
+        .map(target -> target.link.state())
+        .reduce(LinkState::worst)
+        .orElse(LinkState.UNKNOWN);
+  }
+
+  @Override
   public void sendSnapshot(InstallSnapshot message, Snapshot snapshot, SnapshotSent done) {
     var target = targets.get(message.to());
     if (target == null) {

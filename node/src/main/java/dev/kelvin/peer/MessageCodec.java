@@ -16,6 +16,7 @@ import dev.kelvin.raft.Message.HeartbeatResponse;
 import dev.kelvin.raft.Message.InstallSnapshot;
 import dev.kelvin.raft.Message.ReadIndexRequest;
 import dev.kelvin.raft.Message.ReadIndexResponse;
+import dev.kelvin.raft.Message.Synced;
 import dev.kelvin.raft.Message.TimeoutNow;
 import dev.kelvin.raft.Message.VoteRequest;
 import dev.kelvin.raft.Message.VoteResponse;
@@ -34,7 +35,10 @@ public final class MessageCodec {
   /** The formats that this build reads and writes. Two nodes use the newest one that both know. */
   public static final int MIN_VERSION = 1;
 
-  public static final int MAX_VERSION = 1;
+  public static final int MAX_VERSION = 2;
+
+  /** The first format that has {@link Synced}. */
+  static final int SYNCED_VERSION = 2;
 
   private static final int VOTE_REQUEST = 1;
   private static final int VOTE_RESPONSE = 2;
@@ -46,6 +50,7 @@ public final class MessageCodec {
   private static final int READ_INDEX_REQUEST = 8;
   private static final int READ_INDEX_RESPONSE = 9;
   private static final int TIMEOUT_NOW = 10;
+  private static final int SYNCED = 11;
   private static final int FORWARD = 16;
   private static final int FORWARD_REFUSED = 17;
 
@@ -90,7 +95,7 @@ public final class MessageCodec {
   }
 
   /**
-   * @param version a format that both nodes know
+   * @param version a format that both nodes know. Messages that it does not have are left out.
    */
   public static ByteString encode(int version, List<PeerMessage> messages) {
     if (version < MIN_VERSION || version > MAX_VERSION) {
@@ -103,7 +108,9 @@ public final class MessageCodec {
     var out = new ByteWriter(size);
     out.u8(version);
     for (var message : messages) {
-      encode(message, out);
+      if (version >= SYNCED_VERSION || !(message instanceof Consensus(Synced _))) {
+        encode(message, out);
+      }
     }
     return out.toByteString();
   }
@@ -176,6 +183,7 @@ public final class MessageCodec {
       case ReadIndexRequest m -> head(out, READ_INDEX_REQUEST, m).i64(m.context());
       case ReadIndexResponse m -> head(out, READ_INDEX_RESPONSE, m).i64(m.context()).i64(m.index());
       case TimeoutNow m -> head(out, TIMEOUT_NOW, m);
+      case Synced m -> head(out, SYNCED, m).i64(m.index());
     }
   }
 
@@ -238,6 +246,7 @@ public final class MessageCodec {
       case READ_INDEX_REQUEST -> new ReadIndexRequest(from, to, term, in.i64());
       case READ_INDEX_RESPONSE -> new ReadIndexResponse(from, to, term, in.i64(), in.i64());
       case TIMEOUT_NOW -> new TimeoutNow(from, to, term);
+      case SYNCED -> new Synced(from, to, term, in.i64());
       default -> throw new MalformedMessageException("unknown message type " + type);
     };
   }

@@ -2,6 +2,7 @@ package dev.kelvin.peer;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.peer.Transport.Receiver;
+import dev.kelvin.proto.peer.Stamps;
 import io.grpc.Status;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -17,7 +18,8 @@ public record MessageDelivery(PeerGate gate, Supplier<Receiver> receiver) {
    *
    * @return the reason to end the stream on which the frame came; empty if the stream goes on
    */
-  Optional<Status> deliver(PeerIdentity remote, long to, ByteString frame, PeerMeter meter) {
+  Optional<Status> deliver(
+      PeerIdentity remote, long to, ByteString frame, Stamps stamps, PeerMeter meter) {
     // The sender may have been removed since the stream began. It may have no other way to learn
     // this.
     var refusal = gate.refuse(remote, to);
@@ -25,6 +27,7 @@ public record MessageDelivery(PeerGate gate, Supplier<Receiver> receiver) {
       return refusal;
     }
     meter.received(frame.size());
+    meter.distance.received(stamps, System.nanoTime());
     var receiving = receiver.get();
     if (receiving == null) {
       return Optional.empty();

@@ -5,6 +5,7 @@ import dev.kelvin.proto.peer.Hello;
 import dev.kelvin.proto.peer.Outgoing;
 import dev.kelvin.proto.peer.PeerGrpc;
 import dev.kelvin.proto.peer.PingRequest;
+import dev.kelvin.proto.peer.Stamps;
 import dev.kelvin.proto.peer.Welcome;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -63,6 +64,9 @@ final class PeerLink {
   /** Whether {@link #accepted} is newer than {@link #opened}. */
   private boolean acceptedLast;
 
+  /** The frame format of the newest stream. */
+  private volatile int format = MessageCodec.MIN_VERSION;
+
   private boolean closed;
   private long backoffMillis = FIRST_BACKOFF_MILLIS;
 
@@ -83,6 +87,10 @@ final class PeerLink {
     this.loop = loop;
     this.delivery = delivery;
     this.broken = broken;
+  }
+
+  LinkState state() {
+    return new LinkState(meter.distance.roundTripMicros(), format);
   }
 
   void start() {
@@ -133,6 +141,7 @@ final class PeerLink {
           var before = accepted;
           accepted = stream;
           acceptedLast = true;
+          begin(stream);
           stream.whenChanged(this::changed);
           changed();
           if (before != null) {
@@ -153,6 +162,11 @@ final class PeerLink {
       return opened;
     }
     return opened == null || acceptedLast ? accepted : opened;
+  }
+
+  private void begin(FrameStream stream) {
+    format = stream.format();
+    meter.distance.reset();
   }
 
   private void changed() {
@@ -215,13 +229,14 @@ final class PeerLink {
           }
 
           @Override
-          public void send(ByteString frame) {
-            var part = Outgoing.newBuilder().setFrame(frame).build();
+          public void send(ByteString frame, Stamps stamps) {
+            var part = Outgoing.newBuilder().setFrame(frame).setStamps(stamps).build();
             direct.ifPresentOrElse(
                 to -> to.send(part, stream::sendMessage), () -> stream.sendMessage(part));
           }
         };
     acceptedLast = false;
+    begin(opened);
     backoffMillis = FIRST_BACKOFF_MILLIS;
     loop.execute(() -> probe(stream));
     changed();
@@ -231,7 +246,7 @@ final class PeerLink {
     // If the other member is not admitted any more, it gets the reason on the stream that it opens
     // itself.
     delivery
-        .deliver(other, hello.getFrom(), message.getFrame(), meter)
+        .deliver(other, hello.getFrom(), message.getFrame(), message.getStamps(), meter)
         .ifPresent(_ -> meter.receiveFailed());
   }
 
@@ -317,7 +332,7 @@ final class PeerLink {
       }
       var frame = MessageCodec.encode(stream.format(), batch);
       meter.sent(frame.size());
-      stream.send(frame);
+      stream.send(frame, meter.distance.stamp(System.nanoTime()));
     }
   }
 }

@@ -13,6 +13,8 @@ public final class PeerMeter {
   /** etcd's buckets: 0.1 ms, doubled up to 3.3 s. */
   private final Histogram roundTrips = Histogram.exponential(0.0001, 2, 16);
 
+  final Distance distance = new Distance();
+
   private volatile boolean connected;
 
   void sent(long bytes) {

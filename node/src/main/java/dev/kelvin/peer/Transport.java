@@ -28,6 +28,11 @@ public interface Transport {
    */
   void members(ClusterState cluster);
 
+  /** The worst state among the links to all members. Only speed may depend on it. */
+  default LinkState links() {
+    return LinkState.UNKNOWN;
+  }
+
   /** Receives the result of {@link #sendSnapshot}. */
   @FunctionalInterface
   interface SnapshotSent {

@@ -45,7 +45,8 @@ public record Effects(
    *
    * @param context the number that was passed to {@link Raft#readIndex}
    * @param index the read is linearizable once entries up to this index are applied. -1 means that
-   *     the read was not confirmed: ask again with a new context.
+   *     the read was not confirmed: ask again with a new context. The index may not be committed
+   *     yet. If a later leader drops that entry, the caller should ask again, too.
    */
   public record ReadState(long context, long index) {}
 

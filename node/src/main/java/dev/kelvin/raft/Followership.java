@@ -15,6 +15,9 @@ final class Followership {
   private SnapshotMeta installing;
   private boolean installHandedOut;
 
+  /** What a leader has last announced; null if nothing. */
+  private Message.Synced leaderSynced;
+
   Followership(long member, RaftLog log, DurableTerm durable, Outbox out, Promises promises) {
     this.member = member;
     this.log = log;
@@ -27,6 +30,21 @@ final class Followership {
     log.commitTo(heartbeat.commit());
     out.send(
         new Message.HeartbeatResponse(member, heartbeat.from(), durable.term(), heartbeat.round()));
+  }
+
+  void handle(Message.Synced synced) {
+    leaderSynced = synced;
+  }
+
+  /** Commits the entries of the current term that are durable both here and on the leader. */
+  void commitSynced() {
+    if (leaderSynced != null && leaderSynced.term() == durable.term() && installing == null) {
+      long index = Math.min(leaderSynced.index(), log.persistedIndex());
+      // Only this leader makes entries of this term, so the logs agree up to such an entry.
+      if (index > log.commit() && log.matches(index, leaderSynced.term())) {
+        log.commitTo(index);
+      }
+    }
   }
 
   void handle(Message.AppendRequest request) {

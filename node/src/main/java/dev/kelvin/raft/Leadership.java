@@ -35,6 +35,9 @@ final class Leadership {
   /** No membership change may be proposed until the entry at this index is applied. */
   private long pendingMembership;
 
+  /** The highest index in a {@link Message.Synced}. Followers may have committed up to it. */
+  private long announced;
+
   private long transferTarget;
   private boolean timeoutNowSent;
   private boolean givenAway;
@@ -188,6 +191,7 @@ final class Leadership {
     for (Progress peer : peers) {
       peer.wasActive = peer.active;
       peer.active = false;
+      peer.checkLag(log.lastIndex());
     }
     return quorum;
   }
@@ -241,13 +245,48 @@ final class Leadership {
     }
   }
 
+  void handle(Message.ReadIndexRequest request, boolean shortcuts) {
+    if (shortcuts
+        && settledTrio()
+        && request.term() == term
+        && membership.voters().contains(request.from())) {
+      // The request proves what the sender's answer to a heartbeat would prove.
+      answer(new ReadRounds.Read(request.from(), request.context()), readIndex());
+    } else {
+      read(request.from(), request.context());
+    }
+  }
+
+  /** Whether the group has three voters and nobody else, and no change of that is in progress. */
+  private boolean settledTrio() {
+    return membership.voters().size() == 3 && membership.learners().isEmpty() && membersSettled();
+  }
+
+  /**
+   * Reads wait until what is announced is committed. With one follower in trouble, the disk of the
+   * other one could otherwise stop them.
+   */
+  private boolean allKeepUp() {
+    for (Progress peer : peers) {
+      if (peer.member != config.member() && !peer.keepsUp()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** No member has committed more than this, unless there is a later leader. */
+  private long readIndex() {
+    return Math.max(log.commit(), announced);
+  }
+
   /**
    * Handles a read of this member or of another one. The read ends in a {@link Effects.ReadState}
    * or in a {@link Message.ReadIndexResponse}.
    */
   void read(long member, long context) {
     if (committedInTerm() && soleVoter()) {
-      answer(new ReadRounds.Read(member, context), log.commit());
+      answer(new ReadRounds.Read(member, context), readIndex());
     } else if (!reads.add(member, context)) {
       answer(new ReadRounds.Read(member, context), -1);
     }
@@ -258,7 +297,7 @@ final class Leadership {
   }
 
   private void finishReads() {
-    if (reads.confirmed(membership.voters(), config.member())) {
+    while (reads.confirmed(membership.voters(), config.member())) {
       long index = reads.index();
       for (ReadRounds.Read read : reads.finish()) {
         answer(read, index);
@@ -381,16 +420,17 @@ final class Leadership {
   }
 
   /**
-   * Sends what is due: entries, a new commit index, heartbeats, the start of a read round, and the
-   * {@link Message.TimeoutNow} of a transfer.
+   * Sends what is due: entries, a new synced or commit index, heartbeats, the start of a read
+   * round, and the {@link Message.TimeoutNow} of a transfer.
    *
    * @param nextRound number for the next read round
    * @return whether the number was used
    */
-  boolean flush(long nextRound) {
+  boolean flush(long nextRound, int maxRounds, boolean shortcuts) {
+    boolean announces = shortcuts && settledTrio() && allKeepUp();
     boolean roundStarted = false;
-    if (committedInTerm() && reads.startable()) {
-      reads.start(nextRound, log.commit());
+    if (committedInTerm() && reads.startable(maxRounds)) {
+      reads.start(nextRound, readIndex());
       roundStarted = true;
       finishReads();
     }
@@ -401,6 +441,10 @@ final class Leadership {
       if (heartbeatDue || (roundStarted && reads.round() != 0)) {
         long commit = Math.min(peer.match(), log.commit());
         out.send(new Message.Heartbeat(config.member(), peer.member, term, commit, reads.round()));
+      }
+      if (announces && peer.announce(log.persistedIndex())) {
+        announced = log.persistedIndex();
+        out.send(new Message.Synced(config.member(), peer.member, term, announced));
       }
       replicate(peer);
       if (peer.member == transferTarget && !timeoutNowSent && peer.match() == log.lastIndex()) {

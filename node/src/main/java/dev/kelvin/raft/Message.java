@@ -96,4 +96,10 @@ public sealed interface Message {
 
   /** Tells a follower that has caught up to campaign at once (dissertation, 3.10). */
   record TimeoutNow(long from, long to, long term) implements Message {}
+
+  /**
+   * Tells a voter that the leader's log is durable up to an index, and that the two of them are a
+   * quorum for these entries. It needs no answer.
+   */
+  record Synced(long from, long to, long term, long index) implements Message {}
 }

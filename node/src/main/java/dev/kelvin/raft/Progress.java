@@ -39,6 +39,12 @@ final class Progress {
   private long match;
   private long next;
   private long sentCommit;
+  private long sentSynced;
+
+  // The leader's last index at the last quorum check, and at the one before.
+  private long checkedIndex;
+  private long dueIndex;
+
   private boolean paused;
   private boolean poked = true;
 
@@ -64,6 +70,19 @@ final class Progress {
     return next;
   }
 
+  /** Called at each quorum check. */
+  void checkLag(long lastIndex) {
+    dueIndex = checkedIndex;
+    checkedIndex = lastIndex;
+  }
+
+  /**
+   * Whether the member gets entries, and has written those that are older than two quorum checks.
+   */
+  boolean keepsUp() {
+    return state == RaftStatus.State.REPLICATE && match >= dueIndex;
+  }
+
   boolean paused() {
     return state == RaftStatus.State.SNAPSHOT || paused;
   }
@@ -79,7 +98,21 @@ final class Progress {
   /** Whether an AppendRequest is due although there is no entry to send. */
   boolean emptyAppendDue(long commit) {
     return poked
-        || (state == RaftStatus.State.REPLICATE && commit > sentCommit && sentCommit < next - 1);
+        || (state == RaftStatus.State.REPLICATE
+            && commit > Math.max(sentCommit, sentSynced)
+            && sentCommit < next - 1);
+  }
+
+  /**
+   * Returns whether the member must be told that the leader has synced up to this index, and notes
+   * that it is. The member then needs no commit index for these entries.
+   */
+  boolean announce(long synced) {
+    if (synced <= Math.max(sentCommit, sentSynced)) {
+      return false;
+    }
+    sentSynced = synced;
+    return true;
   }
 
   /** Called when an AppendRequest with this number of entries was sent. */
@@ -201,6 +234,7 @@ final class Progress {
 
   private void reset(RaftStatus.State newState) {
     state = newState;
+    sentSynced = 0;
     paused = false;
     inflights.clear();
   }

@@ -36,6 +36,8 @@ public final class Raft {
   private final Roles roles;
   private long ticks;
   private long nextReadRound = 1;
+  private int maxReadRounds = 1;
+  private boolean shortcuts;
 
   /**
    * Restores a replica as a follower.
@@ -115,7 +117,7 @@ public final class Raft {
       return;
     }
     switch (message) {
-      // The terms of read messages are ignored: only a round of heartbeats confirms a read.
+      // Read messages change no term. Each gets an answer, or is one.
       case Message.ReadIndexRequest request -> handle(request);
       case Message.ReadIndexResponse response -> {
         if (forwarded.remove(response.context())) {
@@ -146,6 +148,10 @@ public final class Raft {
         roles.hear(install.from());
         followership.handle(install);
       }
+      case Message.Synced synced -> {
+        roles.hear(synced.from());
+        followership.handle(synced);
+      }
       case Message.AppendResponse response -> {
         if (isLeader()) {
           leadership().handle(response);
@@ -164,7 +170,7 @@ public final class Raft {
 
   private void handle(Message.ReadIndexRequest request) {
     if (isLeader()) {
-      leadership().read(request.from(), request.context());
+      leadership().handle(request, shortcuts);
     } else {
       out.send(
           new Message.ReadIndexResponse(
@@ -243,6 +249,20 @@ public final class Raft {
    */
   public void leaderConnectionLost(long member) {
     roles.connectionLost(member);
+  }
+
+  /** Sets how many rounds of heartbeats may confirm reads at the same time. At first it is one. */
+  public void limitReadRounds(int rounds) {
+    maxReadRounds = rounds;
+  }
+
+  /**
+   * Sets whether this member, as the leader of three voters, saves its followers a round trip for
+   * reads and writes. All members should know {@link Message.Synced} then. It is safe to change
+   * this at any time.
+   */
+  public void allowShortcuts(boolean allowed) {
+    shortcuts = allowed;
   }
 
   /** Hint that messages to a member were lost. The leader then probes that member's log again. */
@@ -349,9 +369,10 @@ public final class Raft {
 
   /** Returns what the caller has to do because of all inputs since the last call. */
   public Effects effects() {
-    if (isLeader() && leadership().flush(nextReadRound)) {
+    if (isLeader() && leadership().flush(nextReadRound, maxReadRounds, shortcuts)) {
       nextReadRound++;
     }
+    followership.commitSynced();
     SnapshotMeta install = followership.takeInstall();
     Effects.Persist persist = takePersist();
     List<Entry> committed =

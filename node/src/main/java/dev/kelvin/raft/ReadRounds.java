@@ -1,27 +1,34 @@
 package dev.kelvin.raft;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
  * Confirms a leader's linearizable reads (dissertation, 6.4). A round is a heartbeat to all members
- * with a unique number. It serves the reads that were waiting when it was first sent, at the commit
- * index of that moment. At most one round is in progress. Later reads wait for the next one.
+ * with a number that is higher than all before. It serves the reads that were waiting when it was
+ * first sent, at the read index of that moment. An answer to a round also counts for the earlier
+ * ones.
  */
 final class ReadRounds {
   /** A read, and the member that requested it. */
   record Read(long member, long context) {}
 
+  private record Round(long number, long index, List<Read> served) {}
+
   /** Further reads are refused while this many are waiting. */
   static final int MAX_WAITING = 1 << 16;
 
   private List<Read> waiting = new ArrayList<>();
-  private List<Read> served = List.of();
-  private final Set<Long> acknowledged = new HashSet<>();
-  private long round;
-  private long index;
+
+  /** The rounds in progress, the oldest first. */
+  private final ArrayDeque<Round> rounds = new ArrayDeque<>();
+
+  /** The newest round that each voter has answered. */
+  private final Map<Long, Long> acknowledged = new HashMap<>();
 
   /**
    * @return false if too many reads are waiting
@@ -34,56 +41,57 @@ final class ReadRounds {
     return true;
   }
 
-  /** Number of the current round; 0 if there is none. */
+  /** Number of the newest round in progress; 0 if there is none. */
   long round() {
-    return round;
+    return rounds.isEmpty() ? 0 : rounds.getLast().number;
   }
 
-  boolean startable() {
-    return round == 0 && !waiting.isEmpty();
+  boolean startable(int maxRounds) {
+    return rounds.size() < maxRounds && !waiting.isEmpty();
   }
 
-  void start(long number, long commit) {
-    round = number;
-    index = commit;
-    served = waiting;
+  void start(long number, long index) {
+    rounds.add(new Round(number, index, waiting));
     waiting = new ArrayList<>();
-    acknowledged.clear();
   }
 
-  /** Called when a voter has answered a heartbeat. Answers to other rounds are ignored. */
+  /** Called when a voter has answered a heartbeat. */
   void acknowledge(long voter, long answered) {
-    if (round != 0 && answered == round) {
-      acknowledged.add(voter);
+    if (answered <= round()) {
+      acknowledged.merge(voter, answered, Math::max);
     }
   }
 
   /**
-   * Whether a majority of the voters has confirmed the round. The leader counts as well, if it is a
-   * voter.
+   * Whether a majority of the voters has confirmed the oldest round. The leader counts as well, if
+   * it is a voter.
    */
   boolean confirmed(Set<Long> voters, long self) {
-    return round != 0
-        && Quorum.reached(voters, voter -> voter == self || acknowledged.contains(voter));
+    var oldest = rounds.peek();
+    return oldest != null
+        && Quorum.reached(
+            voters,
+            voter -> voter == self || acknowledged.getOrDefault(voter, 0L) >= oldest.number);
   }
 
-  /** Index at which the reads of the current round are linearizable. */
+  /** Index at which the reads of the oldest round are linearizable. */
   long index() {
-    return index;
+    return rounds.getFirst().index;
   }
 
-  /** Ends the round and returns its reads. */
+  /** Ends the oldest round and returns its reads. */
   List<Read> finish() {
-    var done = served;
-    round = 0;
-    served = List.of();
-    acknowledged.clear();
-    return done;
+    return rounds.remove().served;
   }
 
-  /** Ends the round and returns all reads, including those that were waiting for the next round. */
+  /**
+   * Ends all rounds and returns all reads, including those that were waiting for the next round.
+   */
   List<Read> abandon() {
-    var all = new ArrayList<Read>(finish());
+    var all = new ArrayList<Read>();
+    while (!rounds.isEmpty()) {
+      all.addAll(finish());
+    }
     all.addAll(waiting);
     waiting = new ArrayList<>();
     return all;

@@ -148,6 +148,7 @@ final class Roles {
       case Message.AppendRequest request -> follow(request);
       case Message.Heartbeat heartbeat -> follow(heartbeat);
       case Message.InstallSnapshot install -> follow(install);
+      case Message.Synced synced -> follow(synced);
       default -> becomeFollower(message.term(), 0, "another member is in a later term");
     }
     return true;

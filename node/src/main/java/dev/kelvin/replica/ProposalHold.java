@@ -41,7 +41,7 @@ final class ProposalHold {
   /**
    * Returns whether the waiting proposals stay where they are, although they could be taken now.
    *
-   * @param waiting the number of these proposals; 0 if this member is not the leader
+   * @param waiting the number of these proposals; 0 if this member holds none
    */
   boolean keeps(int waiting) {
     if (waiting == 0 || waiting >= ENOUGH) {

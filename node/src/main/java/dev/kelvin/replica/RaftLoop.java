@@ -1,5 +1,6 @@
 package dev.kelvin.replica;
 
+import dev.kelvin.peer.LinkState;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.PeerMessage.Consensus;
 import dev.kelvin.peer.PeerMessage.Forward;
@@ -22,9 +23,6 @@ final class RaftLoop {
    * Limit on the inputs that are taken from one queue before the core's effects are carried out.
    */
   private static final int MAX_BATCH = 512;
-
-  /** One batch is written and sent while the other one is committed and applied. */
-  private static final int MAX_BATCHES_IN_FLIGHT = 2;
 
   /**
    * The most ticks that the core gets at once, from the awaited one on. After a long pause of the
@@ -65,6 +63,7 @@ final class RaftLoop {
 
   private final SnapshotSchedule sentSnapshots = new SnapshotSchedule();
 
+  private Pipeline pipeline;
   private boolean installing;
 
   /** Whether a membership change was applied, and the log does not say yet that it is committed. */
@@ -125,6 +124,14 @@ final class RaftLoop {
     this.applied = stateMachine.applied().index();
     this.appliedTerm = stateMachine.applied().term();
     this.status = raft.status();
+    adapt(LinkState.UNKNOWN);
+  }
+
+  private void adapt(LinkState links) {
+    pipeline = Pipeline.over(links);
+    reads.limitAsked(pipeline.maxBatches());
+    raft.limitReadRounds(pipeline.depth());
+    raft.allowShortcuts(pipeline.distant() && links.carriesSynced());
   }
 
   RaftStatus status() {
@@ -186,15 +193,16 @@ final class RaftLoop {
   private boolean gated() {
     // A write may wait for disk space for a long time. Other proposals must be answered meanwhile.
     return !admission.writeWaits()
-        && ((logLoop.busy() && !otherWrites()) || inFlight.size() >= MAX_BATCHES_IN_FLIGHT);
+        && ((logLoop.busy() && !forwardsAtOnce()) || inFlight.size() >= pipeline.maxBatches());
   }
 
   /**
-   * Whether this member is not the leader, and its log has synced since proposals were last taken.
-   * Its log may then be busy all the time with the entries of the leader.
+   * Whether this member is not the leader, and its proposals do not wait for its own log. Near the
+   * leader they wait for one sync, but no longer: the log may be busy all the time with the entries
+   * of the leader.
    */
-  private boolean otherWrites() {
-    return !raft.isLeader() && logLoop.syncs() != syncsWhenTaken;
+  private boolean forwardsAtOnce() {
+    return !raft.isLeader() && (pipeline.distant() || logLoop.syncs() != syncsWhenTaken);
   }
 
   /** Does one batch of work. Returns false if there was nothing to do. */
@@ -229,7 +237,8 @@ final class RaftLoop {
       }
       reads.add(read);
     }
-    boolean taking = !gated() && !hold.keeps(raft.isLeader() ? waitingProposals() : 0);
+    boolean taking =
+        !gated() && !hold.keeps(raft.isLeader() && !pipeline.distant() ? waitingProposals() : 0);
     if (taking) {
       takeProposals();
     }
@@ -295,6 +304,7 @@ final class RaftLoop {
         meter.lateHeartbeats.add(status.peers().size());
       }
       if (now / PATROL_TICKS != (now - ticks) / PATROL_TICKS) {
+        adapt(transport.links());
         overtaken = writesHang && raft.overtaken();
         if (overtaken) {
           turnAway();
@@ -410,6 +420,7 @@ final class RaftLoop {
     if (term > appliedTerm) {
       appliedTerm = term;
       proposer.termApplied(term);
+      reads.askAgain();
     }
   }
 

@@ -19,12 +19,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  * loop, except {@link #admit} and {@link #giveBack}.
  */
 final class Reads {
-  /**
-   * Limit on the requests for a read index that are in progress. Further reads wait for the next
-   * request.
-   */
-  private static final int MAX_ASKED = 2;
-
   record Read(Executor executor, Barrier barrier, long deadline) {}
 
   private record Ready(long index, List<Read> reads) {}
@@ -36,6 +30,7 @@ final class Reads {
   private final Map<Long, List<Read>> asked = new HashMap<>();
   private List<Read> waiting = new ArrayList<>();
   private long nextContext;
+  private int maxAsked = 1;
 
   /** Whether the last answer had no index. To ask again at once would most likely fail, too. */
   private boolean refused;
@@ -64,13 +59,18 @@ final class Reads {
     credit.incrementAndGet();
   }
 
+  /** Limits the requests for a read index in progress. Further reads wait for the next request. */
+  void limitAsked(int requests) {
+    maxAsked = requests;
+  }
+
   void add(Read read) {
     waiting.add(read);
   }
 
   /** Whether {@link #ask} would make a request. */
   boolean canAsk(Raft raft) {
-    return !waiting.isEmpty() && asked.size() < MAX_ASKED && raft.leader() != 0;
+    return !waiting.isEmpty() && asked.size() < maxAsked && raft.leader() != 0;
   }
 
   /** Whether that request should not wait for the next tick. */
@@ -115,6 +115,15 @@ final class Reads {
     while (!ready.isEmpty() && ready.peek().index <= index) {
       release(ready.poll().reads, batch);
     }
+  }
+
+  /**
+   * Gets a new index for the reads that wait for entries. A new leader may have dropped these
+   * entries, and an idle log would never be that long again.
+   */
+  void askAgain() {
+    ready.forEach(entry -> waiting.addAll(entry.reads));
+    ready.clear();
   }
 
   /** Fails the reads whose deadline has passed. */

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kelvin.checker.process.DelayProxy;
+import dev.kelvin.checker.process.FreePorts;
 import dev.kelvin.peer.PeerMessage.Consensus;
 import dev.kelvin.peer.PeerMessage.Forward;
 import dev.kelvin.raft.Membership;
@@ -28,6 +30,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -252,6 +255,26 @@ class GrpcTransportTest {
     assertEquals(
         "it accepts a connection, but does not answer within 5 s",
         node.failures.getFirst().getDescription());
+  }
+
+  @Test
+  void bothMembersLearnTheirDistanceAndFormat() throws Exception {
+    var client = node(1);
+    var server = node(2);
+    int port = FreePorts.take();
+    var address = new InetSocketAddress("127.0.0.1", server.server.getPort());
+    try (var _ = new DelayProxy(address, port, Duration.ofMillis(10))) {
+      server.reaches(client, false);
+      client.transport.addresses(Map.of(2L, new PeerAddress("127.0.0.1", port)));
+      for (var node : List.of(client, server)) {
+        for (int i = 0; i < 500 && node.transport.links().roundTripMicros() == 0; i++) {
+          talks(client, server);
+          talks(server, client);
+        }
+        var links = node.transport.links();
+        assertTrue(links.roundTripMicros() >= 10_000 && links.carriesSynced(), links.toString());
+      }
+    }
   }
 
   /** Opens one stream, from the first member to the second. */

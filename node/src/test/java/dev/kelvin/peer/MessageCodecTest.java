@@ -20,6 +20,7 @@ import dev.kelvin.raft.Message.HeartbeatResponse;
 import dev.kelvin.raft.Message.InstallSnapshot;
 import dev.kelvin.raft.Message.ReadIndexRequest;
 import dev.kelvin.raft.Message.ReadIndexResponse;
+import dev.kelvin.raft.Message.Synced;
 import dev.kelvin.raft.Message.TimeoutNow;
 import dev.kelvin.raft.Message.VoteRequest;
 import dev.kelvin.raft.Message.VoteResponse;
@@ -143,11 +144,18 @@ class MessageCodecTest {
   }
 
   @Test
+  void theFirstFormatLeavesOutWhatEarlierReleasesWouldRefuse() {
+    var messages = List.of(new Consensus(new Synced(1, 2, 3, 4)), ALL.getFirst());
+    assertEquals(messages, MessageCodec.decode(MessageCodec.encode(2, messages)));
+    assertEquals(List.of(ALL.getFirst()), MessageCodec.decode(MessageCodec.encode(1, messages)));
+  }
+
+  @Test
   void aNewerFormatIsRefusedByName() {
     var e =
         assertThrows(
             MalformedMessageException.class,
             () -> MessageCodec.decode(ByteString.fromHex("090102")));
-    assertEquals("peer message format 9, this build reads up to 1", e.getMessage());
+    assertEquals("peer message format 9, this build reads up to 2", e.getMessage());
   }
 }

@@ -53,6 +53,7 @@ final class Describe {
       case Message.ReadIndexRequest m -> "ReadIndexRequest context=" + m.context();
       case Message.ReadIndexResponse m ->
           "ReadIndexResponse context=" + m.context() + " index=" + m.index();
+      case Message.Synced m -> "Synced term=" + m.term() + " index=" + m.index();
       case Message.TimeoutNow m -> "TimeoutNow term=" + m.term();
     };
   }

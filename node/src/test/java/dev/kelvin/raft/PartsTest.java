@@ -266,9 +266,9 @@ class PartsTest {
       assertTrue(reads.confirmed(voters, 1));
       assertFalse(reads.confirmed(voters, 8), "a leader that does not vote counts not itself");
       assertEquals(List.of(new ReadRounds.Read(1, 10)), reads.finish());
-      assertTrue(reads.startable());
+      assertTrue(reads.startable(1));
       assertEquals(List.of(new ReadRounds.Read(1, 11)), reads.abandon());
-      assertFalse(reads.startable());
+      assertFalse(reads.startable(1));
     }
 
     @Test

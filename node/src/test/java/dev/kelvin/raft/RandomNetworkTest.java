@@ -50,6 +50,7 @@ class RandomNetworkTest {
   private static final class World {
     final long seed;
     final Random random;
+    final boolean fixedTrio;
     final Net net = new Net();
     final Map<Long, Long> leaders = new HashMap<>();
 
@@ -66,12 +67,14 @@ class RandomNetworkTest {
     World(long seed) {
       this.seed = seed;
       this.random = new Random(seed);
-      int size = 1 + random.nextInt(5);
+      // Only three voters take shortcuts, so some groups stay as they are.
+      fixedTrio = seed % 3 == 0;
+      int size = fixedTrio ? 3 : 1 + random.nextInt(5);
       var voters = new ArrayList<Long>();
       for (long id = 1; id <= size; id++) {
         voters.add(id);
       }
-      for (long id = 1; id <= size + 2; id++) {
+      for (long id = 1; id <= (fixedTrio ? size : size + 2); id++) {
         TestNode node = net.add(config(id), Membership.EMPTY);
         if (id <= size) {
           node.found(voters);
@@ -137,6 +140,9 @@ class RandomNetworkTest {
         node.raft.leaderConnectionLost(node.raft.leader());
       } else if (dice < 985) {
         node.raft.peerUnreachable(1 + random.nextInt(net.nodes.size()));
+      } else if (dice < 990) {
+        node.raft.allowShortcuts(random.nextInt(5) != 0);
+        node.raft.limitReadRounds(1 + random.nextInt(4));
       } else {
         snapshots(node, random.nextInt(5) != 0);
       }
@@ -197,7 +203,7 @@ class RandomNetworkTest {
           members.learners().contains(member)
               ? "voter " + member
               : members.voters().contains(member) ? "remove " + member : "learner " + member;
-      if (change.startsWith("remove") && members.voters().size() < 3) {
+      if (fixedTrio || (change.startsWith("remove") && members.voters().size() < 3)) {
         return;
       }
       node.raft.proposeMembership(change.getBytes(StandardCharsets.UTF_8));
@@ -205,6 +211,7 @@ class RandomNetworkTest {
 
     void crash(TestNode node) {
       node.start(new Random(random.nextLong()));
+      node.raft.allowShortcuts(true);
       readFloors.remove(node.id);
       if (random.nextBoolean()) {
         down.add(node.id);

@@ -3,6 +3,7 @@ package dev.kelvin.replica;
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.log.LogConfig;
 import dev.kelvin.memory.Plans;
+import dev.kelvin.peer.LinkState;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.HardState;
@@ -30,6 +31,8 @@ final class SimulatedMember implements AutoCloseable {
       DurableLog.create(disk, new LogConfig(64 << 10, 1 << 10), new HardState(1, LEADER, 0), 0, 0);
   final Store store = Store.open(new SimStoreDirectory(), StoreConfig.simulated());
 
+  LinkState links = LinkState.UNKNOWN;
+
   private final Random incarnations = new Random(1);
 
   /**
@@ -48,7 +51,7 @@ final class SimulatedMember implements AutoCloseable {
         RaftConfig.defaults(1),
         log,
         store,
-        new MessageTransport(messages),
+        new MessageTransport(messages, links),
         CommandCodec.standard(),
         ignoredEvents(),
         RandomGenerator.getDefault());
@@ -68,7 +71,8 @@ final class SimulatedMember implements AutoCloseable {
     store.close();
   }
 
-  private record MessageTransport(Consumer<PeerMessage> messages) implements Transport {
+  private record MessageTransport(Consumer<PeerMessage> messages, LinkState links)
+      implements Transport {
     @Override
     public void send(PeerMessage message) {
       messages.accept(message);

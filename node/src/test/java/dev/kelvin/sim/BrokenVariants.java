@@ -1,6 +1,5 @@
 package dev.kelvin.sim;
 
-import dev.kelvin.auth.Principal;
 import dev.kelvin.log.Disk;
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.raft.Entry;
@@ -8,7 +7,6 @@ import dev.kelvin.raft.EntryKind;
 import dev.kelvin.raft.HardState;
 import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.replica.Replica;
-import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.model.Position;
 import dev.kelvin.store.model.StateMachine;
 import java.util.ArrayList;
@@ -97,45 +95,6 @@ final class BrokenVariants {
         return new AppliedApart(stateMachine, memory);
       }
     };
-  }
-
-  /** A replica with another way to read. */
-  private abstract static class OtherReads implements Replica {
-    final Replica replica;
-
-    private OtherReads(Replica replica) {
-      this.replica = replica;
-    }
-
-    @Override
-    public void propose(
-        CommandKind kind,
-        Principal client,
-        byte[] payload,
-        Executor executor,
-        Completion completion) {
-      replica.propose(kind, client, payload, executor, completion);
-    }
-
-    @Override
-    public void transferLeadership(long to) {
-      replica.transferLeadership(to);
-    }
-
-    @Override
-    public RaftStatus status() {
-      return replica.status();
-    }
-
-    @Override
-    public DiskTrouble diskTrouble() {
-      return replica.diskTrouble();
-    }
-
-    @Override
-    public long leaderSilenceTicks() {
-      return replica.leaderSilenceTicks();
-    }
   }
 
   private static final class JoinedReads extends OtherReads {

@@ -10,12 +10,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The simulation is worth what it finds: each known mistake must be found, and soon. */
 class BrokenVariantsTest {
   enum Variant {
-    VOTE_FORGOTTEN_OVER_A_RESTART(BrokenVariants::voteForgotten, 60, 150),
-    OLDER_TERM_COMMITTED_BY_COUNTING(BrokenVariants::olderTermCommitted, 9, 300),
+    VOTE_FORGOTTEN_OVER_A_RESTART(BrokenVariants::voteForgotten, 27, 150),
+    OLDER_TERM_COMMITTED_BY_COUNTING(BrokenVariants::olderTermCommitted, 8, 300),
     ACKNOWLEDGED_BEFORE_SYNC(BrokenVariants::acknowledgedBeforeSync, 1, 20),
     READ_WITHOUT_CONFIRMED_LEADERSHIP(BrokenVariants::unconfirmedRead, 2, 100),
     READ_JOINS_A_ROUND_UNDER_WAY(BrokenVariants::joinedRead, 16, 150),
-    SECOND_CHANGE_BEFORE_THE_FIRST_COMMITTED(BrokenVariants::changeBesideChange, 2, 100),
+    READ_SHORTCUT_WITH_MORE_THAN_THREE_VOTERS(WrongShortcuts::readWithAnySize, 203, 1000),
+    READ_INDEX_BELOW_WHAT_WAS_ANNOUNCED(WrongShortcuts::readBelowAnnounced, 36, 300),
+    SYNC_ANNOUNCED_TOO_EARLY(WrongShortcuts::announcedBeforeSync, 24, 300),
+    SECOND_CHANGE_BEFORE_THE_FIRST_COMMITTED(BrokenVariants::changeBesideChange, 6, 100),
     APPLIED_INDEX_APART_FROM_ITS_DATA(BrokenVariants::appliedIndexApart, 1, 20);
 
     private final Supplier<Sabotage> sabotage;
@@ -40,7 +43,8 @@ class BrokenVariantsTest {
     for (int i = 0; i <= variant.seeds; i++) {
       int seed = i == 0 ? variant.known : i;
       var result = Simulation.run(seed, variant.sabotage.get(), null);
-      if (result.violation() != null) {
+      // A saboteur that only holds the cluster up has not shown its mistake.
+      if (result.violation() != null && !result.violation().check().equals("liveness")) {
         System.out.printf(
             "caught: %s at seed %d by %s%n",
             variant.name().toLowerCase(Locale.ROOT).replace('_', ' '),

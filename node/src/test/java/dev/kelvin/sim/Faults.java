@@ -1,5 +1,6 @@
 package dev.kelvin.sim;
 
+import dev.kelvin.peer.MessageCodec;
 import dev.kelvin.sim.Network.Weather;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ final class Faults {
     DELAY(2),
     REORDER(1),
     DUPLICATE(1),
+    OLD_FRAMES(1),
     PARTITION(3),
     ONE_WAY_PARTITION(2),
     TOPPLE_LEADERS(1),
@@ -66,10 +68,14 @@ final class Faults {
   private int cutNumber;
   private boolean over;
 
+  /** Whether voters beyond three are soon removed. Only three voters take shortcuts. */
+  private final boolean prefersThree;
+
   Faults(World world, Operator operator) {
     this.world = world;
     this.operator = operator;
     this.random = world.seeds().of("faults");
+    this.prefersThree = random.nextBoolean();
   }
 
   void start() {
@@ -80,6 +86,9 @@ final class Faults {
             () -> {
               if (!over) {
                 happen(draw());
+                if (prefersThree) {
+                  removeMember();
+                }
                 start();
               }
             });
@@ -119,6 +128,7 @@ final class Faults {
       case DELAY -> weather(new Weather(0, 0.4, 80 * Scheduler.MILLISECOND, 0, 0));
       case REORDER -> weather(new Weather(0, 0.1, 10 * Scheduler.MILLISECOND, 0.4, 0));
       case DUPLICATE -> weather(new Weather(0, 0.1, 30 * Scheduler.MILLISECOND, 0.1, 0.4));
+      case OLD_FRAMES -> oldFrames();
       case PARTITION -> partition();
       case ONE_WAY_PARTITION -> oneWay();
       case TOPPLE_LEADERS -> toppleLeaders();
@@ -150,6 +160,12 @@ final class Faults {
             world.network().weather(Weather.FAIR);
           }
         });
+  }
+
+  private void oldFrames() {
+    world.frameFormat(MessageCodec.MIN_VERSION);
+    world.tally().count(SimEvent.OLD_FRAMES);
+    later(LONG, () -> world.frameFormat(MessageCodec.MAX_VERSION));
   }
 
   /** Splits the machines in two at random; often the leader is alone. */

@@ -22,6 +22,7 @@ final class Invariants {
   private final Map<Long, ClusterState> clusters = new HashMap<>();
   private final Tally tally;
   private long clusterIndex;
+  private long appliedIndex;
 
   Invariants(Tally tally) {
     this.tally = tally;
@@ -41,6 +42,7 @@ final class Invariants {
 
   /** Log matching and state machine safety: nobody applies another entry at an index. */
   void applied(Entry entry, String node) {
+    appliedIndex = Math.max(appliedIndex, entry.index());
     var committed =
         new Committed(entry.term(), entry.kind().code(), Arrays.hashCode(entry.data()), node);
     var other = log.putIfAbsent(entry.index(), committed);
@@ -80,6 +82,11 @@ final class Invariants {
   /** Data of all entries with commands, in the order of the log. */
   Collection<byte[]> commands() {
     return commands.values();
+  }
+
+  /** The highest index that any node has applied. */
+  long appliedIndex() {
+    return appliedIndex;
   }
 
   long clusterIndex() {

@@ -26,6 +26,7 @@ class LeaseSimulationTest {
     var world = simulation.world();
     try {
       var leasing = new Leasing(world);
+      world.network().roundTripMicros(seed > 3 ? 20_000 : 0);
       simulation.foundCluster(seed % 2 == 0 ? 3 : 5);
       leasing.start();
       simulation.suffer(FAULTY);

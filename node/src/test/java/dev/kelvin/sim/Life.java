@@ -74,7 +74,7 @@ final class Life implements ReplicaEvents {
       world.stores().crash(store);
       throw e;
     }
-    sabotaged = world.sabotage().replica(replica);
+    sabotaged = new CheckedReads(world.sabotage().replica(replica), store, world.invariants());
     front = new SimServer(sabotaged, store, this::answer);
     lessor = world.leasing() == null ? null : new SimLessor(world, machine, this, sabotaged, store);
     watches = world.watching() == null ? null : new Watches(store, Watching.LIMITS);

@@ -21,6 +21,7 @@ final class Network {
   private final boolean[][] cut;
   private final long[][] lastArrival;
   private Weather weather = Weather.FAIR;
+  private long roundTripMicros;
 
   Network(Scheduler scheduler, RandomGenerator random, Tally tally, int places) {
     this.scheduler = scheduler;
@@ -28,6 +29,15 @@ final class Network {
     this.tally = tally;
     this.cut = new boolean[places][places];
     this.lastArrival = new long[places][places];
+  }
+
+  /** The least time for a message and its answer. */
+  long roundTripMicros() {
+    return roundTripMicros;
+  }
+
+  void roundTripMicros(long micros) {
+    roundTripMicros = micros;
   }
 
   void weather(Weather weather) {
@@ -66,7 +76,7 @@ final class Network {
   }
 
   private void carry(int from, int to, Runnable arrive) {
-    long delay = Seeds.around(random, USUAL_DELAY);
+    long delay = roundTripMicros / 2 + Seeds.around(random, USUAL_DELAY);
     if (chance(weather.delay)) {
       tally.count(SimEvent.DELAYED);
       delay += Seeds.around(random, weather.delayMean);

@@ -1,5 +1,6 @@
 package dev.kelvin.sim;
 
+import dev.kelvin.peer.LinkState;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.Message.InstallSnapshot;
@@ -12,6 +13,11 @@ record OtherTransport(Transport inner, UnaryOperator<PeerMessage> instead) imple
   @Override
   public void send(PeerMessage message) {
     inner.send(instead.apply(message));
+  }
+
+  @Override
+  public LinkState links() {
+    return inner.links();
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.kelvin.sim;
 
 import dev.kelvin.log.Disk;
 import dev.kelvin.log.DurableLog;
+import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.replica.Replica;
@@ -33,6 +34,9 @@ interface Sabotage {
   default Transport transport(long member, Transport transport) {
     return transport;
   }
+
+  /** A message has arrived, and the replica gets it next. */
+  default void arrived(PeerMessage message, Replica replica) {}
 
   /** What clients' requests are put to. */
   default Replica replica(Replica replica) {

@@ -16,6 +16,8 @@ enum SimEvent {
   DELAYED("messages delayed"),
   REORDERED("messages reordered"),
   DUPLICATED("messages duplicated"),
+  SYNCS_ANNOUNCED("syncs that a leader of three announced"),
+  OLD_FRAMES("times with the frames of an earlier release"),
   PARTITIONS("full partitions"),
   ONE_WAY_PARTITIONS("one-way partitions"),
   LEADERS_TOPPLED("leaders cut off right after their election"),

@@ -326,6 +326,7 @@ final class SimNode implements Server {
       return;
     }
     for (var message : MessageCodec.decode(frame)) {
+      world.sabotage().arrived(message, life.replica);
       life.replica.receive(message);
     }
     life.wake();

@@ -1,9 +1,11 @@
 package dev.kelvin.sim;
 
+import dev.kelvin.peer.LinkState;
 import dev.kelvin.peer.MessageCodec;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.Message.InstallSnapshot;
+import dev.kelvin.raft.Message.Synced;
 import dev.kelvin.raft.Message.VoteResponse;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.StateMachine.Snapshot;
@@ -33,7 +35,10 @@ final class SimTransport implements Transport {
       return;
     }
     world.trace().line(node.name(), "to " + to.name() + ": " + Words.of(message));
-    var frame = MessageCodec.encode(MessageCodec.MAX_VERSION, List.of(message));
+    if (message instanceof PeerMessage.Consensus(Synced _)) {
+      world.tally().count(SimEvent.SYNCS_ANNOUNCED);
+    }
+    var frame = MessageCodec.encode(world.frameFormat(), List.of(message));
     world
         .network()
         .send(
@@ -46,6 +51,11 @@ final class SimTransport implements Transport {
         && !vote.preVote()) {
       node.voted();
     }
+  }
+
+  @Override
+  public LinkState links() {
+    return new LinkState(world.network().roundTripMicros(), world.frameFormat());
   }
 
   @Override

@@ -23,6 +23,7 @@ final class Simulation {
   private static final long MOST_FAULTY = 30 * Scheduler.SECOND;
   private static final long PATIENCE = 60 * Scheduler.SECOND;
   private static final long CLUSTER_ID = 0xC0FFEE;
+  private static final List<Long> ROUND_TRIPS_MICROS = List.of(0L, 1_000L, 2_000L, 20_000L);
 
   /**
    * How a run ended.
@@ -81,6 +82,8 @@ final class Simulation {
   }
 
   private void run() {
+    int distance = world.seeds().of("distance").nextInt(ROUND_TRIPS_MICROS.size());
+    world.network().roundTripMicros(ROUND_TRIPS_MICROS.get(distance));
     foundCluster(world.seeds().of("size").nextBoolean() ? 3 : 5);
     clients.start();
     faults.start();

@@ -46,6 +46,7 @@ final class Words {
       case Message.ReadIndexRequest m -> "read? " + Long.toHexString(m.context());
       case Message.ReadIndexResponse m ->
           "read " + Long.toHexString(m.context()) + " at " + m.index();
+      case Message.Synced m -> "synced " + m.index();
       case Message.TimeoutNow m -> "campaign now";
     };
   }

@@ -1,6 +1,7 @@
 package dev.kelvin.sim;
 
 import dev.kelvin.checker.Violation;
+import dev.kelvin.peer.MessageCodec;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.Member;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ final class World {
   private final Network network;
   private final RandomGenerator snapshotTiming;
   private final Stores stores = new Stores();
+  private int frameFormat = MessageCodec.MAX_VERSION;
   private Leasing leasing;
   private Watching watching;
   private Consumer<SimNode> whenElected;
@@ -73,6 +75,14 @@ final class World {
 
   Network network() {
     return network;
+  }
+
+  int frameFormat() {
+    return frameFormat;
+  }
+
+  void frameFormat(int format) {
+    frameFormat = format;
   }
 
   /** Who holds leases; null where there are none. */
