@@ -845,15 +845,15 @@ spec:
                     type: string
                   storeCacheSize:
                     description: 'Memory for blocks read from the store, for example
-                      64MiB. Default: a share of the memory limit, or 64MiB if there
-                      is no limit.'
+                      64MiB. Default: a share of the memory limit, or of the machine''s
+                      memory if there is no limit.'
                     maxLength: 16
                     pattern: ^[0-9]+(\.[0-9]+)?(B|KiB|MiB|GiB)?$
                     type: string
                   storeMemtableSize:
                     description: 'Memory for data that the store has not flushed,
                       for example 64MiB. Default: a share of the memory limit, or
-                      64MiB if there is no limit.'
+                      of the machine''s memory if there is no limit.'
                     maxLength: 16
                     pattern: ^[0-9]+(\.[0-9]+)?(B|KiB|MiB|GiB)?$
                     type: string
@@ -1986,6 +1986,16 @@ spec:
                           type: string
                         maxItems: 64
                         type: array
+                      trafficDistribution:
+                        description: 'PreferSameZone or PreferSameNode: clients connect
+                          to a ready member near them, if there is one. Both need
+                          Kubernetes 1.34. PreferClose means the same zone, and needs
+                          1.31. Default: any member.'
+                        enum:
+                        - PreferClose
+                        - PreferSameNode
+                        - PreferSameZone
+                        type: string
                       type:
                         default: ClusterIP
                         description: ClusterIP, NodePort or LoadBalancer.

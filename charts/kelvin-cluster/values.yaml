@@ -45,7 +45,7 @@ storage:
 # pod:
 #   terminationGracePeriodSeconds: 60
 # services:
-#   client: {type: LoadBalancer}
+#   client: {type: LoadBalancer, trafficDistribution: PreferSameZone}
 # protocols:
 #   cache: true
 #   json: true

@@ -85,6 +85,34 @@ class ThreeNodesIT {
   }
 
   @Test
+  @Order(1)
+  void clientsStayInTheirZone() {
+    ThreeNodes.NODES.forEach(
+        node ->
+            SCENARIO.kubectl("label node %s topology.kubernetes.io/zone=%s".formatted(node, node)));
+    distributeTraffic("\"PreferSameZone\"");
+    // A connection that picks any member would pass about once in 60,000 times.
+    var command =
+        "exec demo-1 -- sh -c 'for i in 1 2 3 4 5 6 7 8 9 10; do kelvin --endpoints demo-client.%s.svc.cluster.local.:2379 status; done'"
+            .formatted(SCENARIO.namespace());
+    var own = Identity.seen().members.get("demo-1");
+    Await.until(
+        "only the member of the zone answers",
+        PATIENCE,
+        () -> SCENARIO.kubectl(command),
+        said -> said.lines().filter(line -> line.contains(own)).count() == 10);
+    distributeTraffic("null");
+    SCENARIO.kubectl("label node --all topology.kubernetes.io/zone-");
+  }
+
+  private static void distributeTraffic(String json) {
+    SCENARIO.kubectl(
+        "patch kv/demo --type merge --patch '{\"spec\": {\"services\": {\"client\": {\"trafficDistribution\": %s}}}}'"
+            .formatted(json));
+    cluster.awaitSettled(3);
+  }
+
+  @Test
   @Order(2)
   void aNodeIsKilledUnderTheLeaderAndStartedAgain() {
     var node = ThreeNodes.AGENTS.getFirst();

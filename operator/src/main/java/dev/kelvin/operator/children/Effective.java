@@ -95,7 +95,8 @@ public final class Effective {
         s == null || s.annotations() == null ? Map.of() : s.annotations(),
         s == null ? null : s.loadBalancerSourceRanges(),
         s == null ? null : s.loadBalancerClass(),
-        s == null ? null : s.externalTrafficPolicy());
+        s == null ? null : s.externalTrafficPolicy(),
+        s == null ? null : s.trafficDistribution());
   }
 
   public Services.Leader leaderService() {

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Builds the service account, the services, the disruption budget and the ServiceMonitor. */
 final class Network {
@@ -78,7 +79,8 @@ final class Network {
             leader.annotations(),
             leader.loadBalancerSourceRanges(),
             leader.loadBalancerClass(),
-            leader.externalTrafficPolicy()),
+            leader.externalTrafficPolicy(),
+            null),
         selector,
         effective,
         meta);
@@ -90,6 +92,7 @@ final class Network {
         .withMetadata(new ObjectMetaBuilder(meta).addToAnnotations(asked.annotations()).build())
         .withNewSpec()
         .withType(asked.type().name())
+        .withTrafficDistribution(Objects.toString(asked.trafficDistribution(), null))
         .withLoadBalancerSourceRanges(asked.loadBalancerSourceRanges())
         .withLoadBalancerClass(asked.loadBalancerClass())
         .withExternalTrafficPolicy(

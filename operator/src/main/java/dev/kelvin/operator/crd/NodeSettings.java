@@ -55,12 +55,12 @@ public record NodeSettings(
         @Pattern(BYTES)
         String logRetentionSize,
     @JsonPropertyDescription(
-            "Memory for blocks read from the store, for example 64MiB. Default: a share of the memory limit, or 64MiB if there is no limit.")
+            "Memory for blocks read from the store, for example 64MiB. Default: a share of the memory limit, or of the machine's memory if there is no limit.")
         @Size(max = 16)
         @Pattern(BYTES)
         String storeCacheSize,
     @JsonPropertyDescription(
-            "Memory for data that the store has not flushed, for example 64MiB. Default: a share of the memory limit, or 64MiB if there is no limit.")
+            "Memory for data that the store has not flushed, for example 64MiB. Default: a share of the memory limit, or of the machine's memory if there is no limit.")
         @Size(max = 16)
         @Pattern(BYTES)
         String storeMemtableSize,

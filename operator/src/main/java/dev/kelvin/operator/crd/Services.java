@@ -41,6 +41,13 @@ public record Services(
     Local
   }
 
+  /** Which pods a client prefers. The names are those of Kubernetes. */
+  public enum TrafficDistribution {
+    PreferSameZone,
+    PreferSameNode,
+    PreferClose
+  }
+
   /** The service {@code NAME-client}, which leads to all ready members. */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   @ValidationRule(value = BALANCED, message = BALANCED_WHY)
@@ -61,7 +68,10 @@ public record Services(
           String loadBalancerClass,
       @JsonPropertyDescription(
               "Cluster or Local. With Local, a NodePort or LoadBalancer leads only to pods on the Kubernetes node that the client has reached, and the pods see the address of the client.")
-          TrafficPolicy externalTrafficPolicy) {}
+          TrafficPolicy externalTrafficPolicy,
+      @JsonPropertyDescription(
+              "PreferSameZone or PreferSameNode: clients connect to a ready member near them, if there is one. Both need Kubernetes 1.34. PreferClose means the same zone, and needs 1.31. Default: any member.")
+          TrafficDistribution trafficDistribution) {}
 
   /** The service {@code NAME-leader}, which leads to the leader. */
   @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -8,6 +8,7 @@ import static dev.kelvin.operator.children.Built.one;
 import static dev.kelvin.operator.children.Built.pod;
 import static dev.kelvin.operator.children.Built.ports;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
@@ -59,6 +60,15 @@ class NetworkTest {
       assertEquals("example.org/inner", service.getLoadBalancerClass());
       assertEquals("Local", service.getExternalTrafficPolicy());
     }
+  }
+
+  @Test
+  void clientsPreferTheirZoneOnlyIfTheSpecSaysSo() {
+    var spec = "{services: {client: {trafficDistribution: PreferSameZone}}}";
+    assertEquals(
+        "PreferSameZone",
+        one(Service.class, "demo-client", spec).getSpec().getTrafficDistribution());
+    assertNull(one(Service.class, "demo-client", "{}").getSpec().getTrafficDistribution());
   }
 
   @Test
