@@ -1,6 +1,7 @@
 package dev.kelvin.bench;
 
 import dev.kelvin.bench.cluster.ApiServer;
+import dev.kelvin.bench.cluster.Delays;
 import dev.kelvin.bench.cluster.EtcdCluster;
 import dev.kelvin.bench.cluster.KelvinCluster;
 import dev.kelvin.bench.cluster.LocalCluster;
@@ -21,6 +22,7 @@ import dev.kelvin.bench.scenario.Pipelined;
 import dev.kelvin.bench.scenario.Standing;
 import dev.kelvin.bench.scenario.TenMillion;
 import dev.kelvin.bench.scenario.WholeLists;
+import dev.kelvin.bench.scenario.Zones;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
@@ -62,12 +64,17 @@ final class CompareCommand {
               Option.value("--kills", "NUMBER", "20", "Kills of Kelvin's leader."),
               Option.value("--etcd-kills", "NUMBER", "5", "Kills of etcd's leader."),
               Option.flag("--tls", "With TLS, and certificates of clients and nodes."),
+              Option.value(
+                  "--round-trip", "MILLISECONDS", "0", "Added to each round trip between nodes."),
+              Option.value(
+                  "--sync-delay", "MILLISECONDS", "0", "Added to each fsync. Needs strace."),
               Option.flag("--million", "Also a million keys of 64 B + 1 KiB."),
               Option.flag("--large", "Also requests that touch a million keys."),
               Section.LARGE.option(),
               Section.LISTS.option(),
               Section.CHURN.option(),
               Section.LARGE_VALUES.option(),
+              Section.ZONES.option(),
               Section.TEN_MILLION.option(),
               Section.LOGINS.option(),
               Section.API_SERVER.option(),
@@ -75,7 +82,10 @@ final class CompareCommand {
               Option.flag("--standing", "Also 10,000 watchers and 100,000 leases."),
               Option.flag("--cache", "Also pipelined SETs of the cache protocol."),
               Option.flag("--etcd-benchmark", "Also etcd's own load generator."),
-              Option.value("--markdown", "FILE", "Also write the table there."),
+              Option.value(
+                  "--markdown",
+                  "FILE",
+                  "Also write the table there, and its plot into plots/ beside it."),
               Option.value(
                   "--dir",
                   "DIR",
@@ -88,6 +98,8 @@ final class CompareCommand {
   /** Null for the whole comparison. */
   private final Section alone;
 
+  private final Delays delays;
+
   private final List<LocalCluster> clusters = new ArrayList<>();
   private Security security = Security.NONE;
 
@@ -95,6 +107,7 @@ final class CompareCommand {
     this.given = given;
     this.out = out;
     alone = Section.chosen(given).orElse(null);
+    delays = new Delays(given.integer("--round-trip"), given.integer("--sync-delay"));
   }
 
   private int run() throws IOException, InterruptedException {
@@ -110,6 +123,10 @@ final class CompareCommand {
     }
     if (alone == Section.API_SERVER && EtcdCluster.program(ApiServer.PROGRAM).isEmpty()) {
       return refuse("no `kube-apiserver` on the PATH: install that of Kubernetes 1.37 or later");
+    }
+    if (zones().stream().anyMatch(each -> each.syncMillis() > 0)
+        && EtcdCluster.program(Delays.TRACER).isEmpty()) {
+      return refuse("no `strace` on the PATH: install it, to delay syncs");
     }
     var checkout = KelvinCluster.checkout();
     if (checkout.isEmpty()) {
@@ -135,6 +152,10 @@ final class CompareCommand {
       cleanUp(data);
       Bench.forget(cleaner);
     }
+  }
+
+  private List<Delays> zones() {
+    return alone == Section.ZONES && delays.equals(Delays.NONE) ? Zones.DELAYS : List.of(delays);
   }
 
   private boolean runsEtcdBenchmark() {
@@ -237,6 +258,15 @@ final class CompareCommand {
         LargeValues.run(etcds, kelvins, rounds, verdicts, out);
       }
     }
+    if (alone == Section.ZONES) {
+      for (var each : zones()) {
+        var name = "-zones-" + zones().indexOf(each);
+        try (var etcds = found(new EtcdCluster(etcd, data.resolve("etcd" + name)), each);
+            var kelvins = found(new KelvinCluster(kelvin, data.resolve("kelvin" + name)), each)) {
+          Zones.run(each, etcds, kelvins, settings, verdicts, out);
+        }
+      }
+    }
     if (alone == Section.API_SERVER) {
       var etcds = found(new EtcdCluster(etcd, data.resolve("etcd-objects")));
       var kelvins = found(new KelvinCluster(kelvin, data.resolve("kelvin-objects")));
@@ -286,18 +316,23 @@ final class CompareCommand {
     out.print(verdicts.table().text());
     out.flush();
     if (given.has("--markdown")) {
-      new ResultPage(given, versions, verdicts).update(Path.of(given.text("--markdown")));
+      new ResultPage(given, delays, versions, verdicts).update(Path.of(given.text("--markdown")));
     }
     return verdicts;
   }
 
   private <C extends LocalCluster> C found(C cluster) {
+    return found(cluster, delays);
+  }
+
+  private <C extends LocalCluster> C found(C cluster, Delays slower) {
     synchronized (clusters) {
       clusters.add(cluster);
     }
     out.println("starting three " + cluster.title() + " nodes");
     out.flush();
     cluster.use(security);
+    cluster.slowDown(slower);
     cluster.found();
     return cluster;
   }

@@ -8,6 +8,7 @@ import dev.kelvin.bench.scenario.LargeValues;
 import dev.kelvin.bench.scenario.Logins;
 import dev.kelvin.bench.scenario.TenMillion;
 import dev.kelvin.bench.scenario.WholeLists;
+import dev.kelvin.bench.scenario.Zones;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
@@ -20,6 +21,7 @@ enum Section {
   LISTS("--only-lists", "Lists of a million keys", WholeLists.DESCRIPTION),
   CHURN("--only-churn", "Short ranges after many changes", Churn.DESCRIPTION),
   LARGE_VALUES("--only-large-values", "Large values", LargeValues.DESCRIPTION),
+  ZONES("--only-zones", "Across zones", Zones.DESCRIPTION),
   TEN_MILLION("--only-ten-million", "Ten million keys", TenMillion.DESCRIPTION),
   LOGINS("--only-logins", "Ten thousand logins at once", Logins.DESCRIPTION),
   API_SERVER("--only-api-server", "Behind a Kubernetes API server", KubernetesObjects.DESCRIPTION),

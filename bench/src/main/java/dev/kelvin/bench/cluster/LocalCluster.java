@@ -2,9 +2,11 @@ package dev.kelvin.bench.cluster;
 
 import dev.kelvin.bench.load.Connections;
 import dev.kelvin.bench.load.Proc;
+import dev.kelvin.checker.process.DelayProxy;
 import dev.kelvin.checker.process.ServerProcess;
 import dev.kelvin.client.Endpoint;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -17,6 +19,7 @@ public abstract class LocalCluster implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(10);
 
   public final List<ServerProcess> nodes;
+  private final List<DelayProxy> proxies = new ArrayList<>();
   private Security security = Security.NONE;
 
   /**
@@ -33,6 +36,16 @@ public abstract class LocalCluster implements AutoCloseable {
   public final void use(Security chosen) {
     security = chosen;
     chosen.client().ifPresent(tls -> nodes.forEach(node -> node.connectWith(tls)));
+  }
+
+  /** Must be called before the first start of a node. */
+  public final void slowDown(Delays delays) {
+    for (var node : nodes) {
+      node.wrapIn(delays.wrapper());
+      if (delays.roundTripMillis() > 0) {
+        proxies.add(DelayProxy.before(node, Duration.ofMillis(delays.roundTripMillis())));
+      }
+    }
   }
 
   public final Security security() {
@@ -126,5 +139,6 @@ public abstract class LocalCluster implements AutoCloseable {
   @Override
   public void close() {
     nodes.forEach(ServerProcess::close);
+    proxies.forEach(DelayProxy::close);
   }
 }

@@ -52,6 +52,7 @@ public final class Load {
   private static final long LONGEST_LATENCY_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private final Plan plan;
+  private final int maxPauseMillis;
   private final Requests requests;
   private final Connections connections;
   private final ConcurrentHistogram latency = new ConcurrentHistogram(LONGEST_LATENCY_NANOS, 3);
@@ -62,19 +63,28 @@ public final class Load {
   private volatile boolean sending = true;
   private volatile boolean measuring;
 
-  private Load(Plan plan, Requests requests, Connections connections) {
+  private Load(Plan plan, int maxPauseMillis, Requests requests, Connections connections) {
     this.plan = plan;
+    this.maxPauseMillis = maxPauseMillis;
     this.requests = requests;
     this.connections = connections;
   }
 
   /** Runs the load until its end. */
   public static LoadResult run(Plan plan, Connections connections) {
+    return run(plan, connections, 0);
+  }
+
+  /**
+   * Runs a load whose clients pause for a random time after each answer. They do not fall into step
+   * then.
+   */
+  public static LoadResult run(Plan plan, Connections connections, int maxPauseMillis) {
     var requests = new Requests(plan.op, plan.keys, plan.keyLength, plan.valueLength);
     if (plan.op == Op.CAS) {
       new Reader(connections.get(0)).modRevisions(plan.keyLength, plan.keys, requests::seen);
     }
-    var load = new Load(plan, requests, connections);
+    var load = new Load(plan, maxPauseMillis, requests, connections);
     return plan.op == Op.FILL ? load.fill() : load.timed();
   }
 
@@ -209,6 +219,9 @@ public final class Load {
       }
       if (plan.rate > 0) {
         underWay.decrementAndGet();
+      } else if (ok && maxPauseMillis > 0) {
+        connections.later(
+            () -> next(client), ThreadLocalRandom.current().nextInt(maxPauseMillis + 1));
       } else if (ok) {
         next(client);
       } else if (plan.op == Op.FILL) {

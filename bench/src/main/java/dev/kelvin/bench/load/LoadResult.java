@@ -68,6 +68,14 @@ public record LoadResult(
     return errors.values().stream().mapToLong(Long::longValue).sum();
   }
 
+  /** For a measurement that has no row for failures. Its other numbers would hide them. */
+  public LoadResult requireNoFailure() {
+    if (failed() > 0) {
+      throw new IllegalStateException("calls failed: " + errors);
+    }
+    return this;
+  }
+
   public String json() {
     var json = new StringBuilder();
     json.append("{\"op\":\"").append(op.name().toLowerCase(java.util.Locale.ROOT)).append('"');

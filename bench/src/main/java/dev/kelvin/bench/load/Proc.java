@@ -17,6 +17,11 @@ public final class Proc {
     return pids.stream().mapToLong(pid -> cpuNanos(read(pid, "stat"))).sum();
   }
 
+  /** The bytes that all {@code pids} together have written to disks. */
+  public static long writtenBytes(List<Long> pids) {
+    return pids.stream().mapToLong(pid -> number(read(pid, "io"), "write_bytes:")).sum();
+  }
+
   /** Resident memory in bytes, one number per pid. */
   public static List<Long> residentBytes(List<Long> pids) {
     return pids.stream().map(pid -> residentBytes(read(pid, "status"))).toList();
@@ -63,10 +68,13 @@ public final class Proc {
   }
 
   private static long bytes(String status, String field) {
-    return status
-        .lines()
+    return number(status, field) * 1024;
+  }
+
+  private static long number(String text, String field) {
+    return text.lines()
         .filter(line -> line.startsWith(field))
-        .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024)
+        .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")))
         .findFirst()
         .orElse(0);
   }

@@ -8,6 +8,8 @@ import java.math.BigDecimal;
  */
 public final class Verdicts {
   private final Table table = new Table("what", "etcd", "Kelvin", "ratio", "target", "holds");
+  private final Table results = new Table("what", "etcd", "Kelvin", "ratio");
+  private final Plot plot = new Plot();
   private int missed;
 
   /** Less is better: Kelvin's number may be at most {@code factor} times etcd's. */
@@ -34,11 +36,20 @@ public final class Verdicts {
 
   /** Adds numbers without a target. */
   public void shown(String what, double etcd, double kelvin, int digits) {
-    table.row(what, plain(etcd, digits), plain(kelvin, digits), ratio(etcd, kelvin), "", "");
+    row(what, etcd, kelvin, digits, "", "");
   }
 
   public Table table() {
     return table;
+  }
+
+  /** The same table without the targets, for readers who choose between the systems. */
+  public Table results() {
+    return results;
+  }
+
+  public Plot plot() {
+    return plot;
   }
 
   /** How many targets do not hold. */
@@ -49,13 +60,15 @@ public final class Verdicts {
   private void add(
       String what, double etcd, double kelvin, int digits, String target, boolean holds) {
     missed += holds ? 0 : 1;
-    table.row(
-        what,
-        plain(etcd, digits),
-        plain(kelvin, digits),
-        ratio(etcd, kelvin),
-        target,
-        holds ? "yes" : "no");
+    row(what, etcd, kelvin, digits, target, holds ? "yes" : "no");
+  }
+
+  private void row(
+      String what, double etcd, double kelvin, int digits, String target, String holds) {
+    table.row(what, plain(etcd, digits), plain(kelvin, digits), ratio(etcd, kelvin), target, holds);
+    results.row(what, plain(etcd, digits), plain(kelvin, digits), ratio(etcd, kelvin));
+    // All numbers but rates are costs.
+    plot.add(what, what.contains("per second") ? kelvin / etcd : etcd / kelvin);
   }
 
   /** Formats a target with the decimals that it has. */

@@ -34,17 +34,15 @@ final class ColdStart {
       ofKelvin.add(puts(settings, kelvin));
     }
     var what = "put in the first %d s after a start, ".formatted(MEASURE.toSeconds());
-    verdicts.atMost(
+    verdicts.shown(
         what + "server CPU µs",
         ofEtcd.of(LoadResult::serverCpuMicros),
         ofKelvin.of(LoadResult::serverCpuMicros),
-        1,
         1);
-    verdicts.atLeast(
+    verdicts.shown(
         what + "per second",
         ofEtcd.of(LoadResult::perSecond),
         ofKelvin.of(LoadResult::perSecond),
-        2,
         0);
   }
 

@@ -26,12 +26,8 @@ public final class EtcdBenchmark {
   /** What the page of a run says about the measurement. */
   public static final String DESCRIPTION =
       """
-      The load comes from etcd's own program `%s` (`tools/benchmark`), which must be on the \
-      `PATH`. It runs on the same machine. Both systems run three nodes with default options. \
-      They take turns, and a row shows the median of the rounds. One round of warm-up comes first.
-
-      The program has 1,000 clients on 100 connections. For `watch-latency` it has 100 streams, \
-      and puts 500 keys a second."""
+      etcd's `tools/%s` runs 1,000 clients on 100 connections, with values of 256 bytes. \
+      `watch-latency` has 100 streams and 500 puts a second."""
           .formatted(PROGRAM);
 
   private static final Pattern PER_SECOND = Pattern.compile("Requests/sec:\\s+([0-9.]+)");
@@ -164,7 +160,7 @@ public final class EtcdBenchmark {
   }
 
   private void judge(Workload workload, Verdicts verdicts) {
-    var what = "etcd's benchmark, " + workload.title + ": ";
+    var what = "benchmark " + workload.title + ", ";
     if (workload != Workload.WATCH_LATENCY) {
       verdicts.atLeast(
           what + "per second",
@@ -174,7 +170,7 @@ public final class EtcdBenchmark {
           0);
     }
     verdicts.atMost(
-        what + "p99, ms",
+        what + "p99 ms",
         median(ofEtcd, workload, Summary::p99Millis),
         median(ofKelvin, workload, Summary::p99Millis),
         1,

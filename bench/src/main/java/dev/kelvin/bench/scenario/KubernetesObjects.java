@@ -47,18 +47,9 @@ public final class KubernetesObjects {
   /** What the page of a run says about the measurement. */
   public static final String DESCRIPTION =
       """
-      Each system runs three nodes, and has a `%s` of its own on the same machine. That \
-      program must be on the `PATH`. The objects are ConfigMaps with %d bytes of data. The systems take turns, and a row shows the median of the \
-      rounds. *Store CPU* is that of the three nodes together.
-
-      - **Writes:** %d clients create %,d objects, update them and delete them. %d rounds of \
-      warm-up come first. Kelvin is slower than etcd in the first of them, while its code is compiled.
-      - **List:** the API server runs without its watch cache, so each page comes from the store. \
-      The objects were not written in the order of their names.
-      - **Watch cache:** the time runs from the start of the API server until it answers a list \
-      from that cache. This and the list have %d rounds of warm-up each."""
-          .formatted(
-              ApiServer.PROGRAM, DATA_BYTES, CLIENTS, WRITTEN, WRITE_WARM_UPS, READ_WARM_UPS);
+      Each system has its own `%s`. %d clients create %,d ConfigMaps of %d bytes, update \
+      them and delete them. The list bypasses the watch cache. The last rows time a start of the API server."""
+          .formatted(ApiServer.PROGRAM, CLIENTS, WRITTEN, DATA_BYTES);
 
   private enum Write {
     CREATE("POST"),

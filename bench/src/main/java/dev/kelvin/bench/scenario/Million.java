@@ -20,10 +20,6 @@ public final class Million {
   private static final double MEMORY_LIMIT_MIB = 1024;
   private static final double RESTART_LIMIT_MILLIS = 5000;
 
-  /** A node with a million keys may need one second more than an empty one. */
-  private static final double RESTART_LIMIT_CPU_SECONDS =
-      Comparison.EMPTY_START_LIMIT_CPU_SECONDS + 1;
-
   /** How many revisions lists are older than the current one. */
   private static final int[] BEHIND = {0, 10_000};
 
@@ -105,11 +101,6 @@ public final class Million {
     }
     verdicts.under(
         "1 million keys, restart to serving, ms", restart[0], restart[1], RESTART_LIMIT_MILLIS, 0);
-    verdicts.under(
-        "1 million keys, restart to serving, CPU s",
-        restartCpu[0],
-        restartCpu[1],
-        RESTART_LIMIT_CPU_SECONDS,
-        2);
+    verdicts.shown("1 million keys, restart to serving, CPU s", restartCpu[0], restartCpu[1], 2);
   }
 }

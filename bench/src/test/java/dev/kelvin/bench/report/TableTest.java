@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.bench.scenario.Rounds;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class TableTest {
@@ -67,6 +68,21 @@ class TableTest {
     verdicts.atMost("cpu", 100, Double.NaN, 0.4, 0);
     verdicts.under("start", Double.NaN, Double.NaN, 2000, 0);
     assertEquals(2, verdicts.missed());
+  }
+
+  @Test
+  void thePlotShowsALossAsLongAsAnEqualWin() {
+    var verdicts = new Verdicts();
+    verdicts.shown("put, per second", 100, 200, 0);
+    verdicts.shown("put < 1 kB, ms", 100, 200, 0);
+    verdicts.none("failed", 3, 0);
+    var svg = verdicts.plot().svg();
+    assertEquals(
+        List.of(
+            "<rect x='630' y='29' width='42' height='14' fill='#0969da'/>",
+            "<rect x='588' y='49' width='42' height='14' fill='#bc4c00'/>"),
+        svg.lines().filter(line -> line.startsWith("<rect x")).toList());
+    assertTrue(svg.contains(">put &lt; 1 kB, ms<"), svg);
   }
 
   @Test
