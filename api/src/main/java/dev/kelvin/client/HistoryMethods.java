@@ -2,6 +2,7 @@ package dev.kelvin.client;
 
 import dev.kelvin.proto.history.ChangesRequest;
 import dev.kelvin.proto.history.ChangesResponse;
+import dev.kelvin.proto.history.DigestRequest;
 import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.proto.history.HistoryStatusRequest;
 import dev.kelvin.proto.history.HoldRequest;
@@ -31,6 +32,9 @@ public final class HistoryMethods {
       new Method<>(SERVICE + "Hold", JournalPosition.parser(), true, true);
   public static final Method<ChangesRequest, ChangesResponse> CHANGES =
       new Method<>(SERVICE + "Changes", ChangesResponse.parser(), true, true);
+
+  public static final Method<DigestRequest, HistoryStatus> DIGEST =
+      new Method<>(SERVICE + "Digest", HistoryStatus.parser(), true, true);
 
   private HistoryMethods() {}
 }

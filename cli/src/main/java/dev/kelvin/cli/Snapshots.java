@@ -8,6 +8,7 @@ import dev.kelvin.commandline.Given;
 import dev.kelvin.error.FileErrors;
 import dev.kelvin.proto.etcdserverpb.SnapshotRequest;
 import dev.kelvin.proto.etcdserverpb.SnapshotResponse;
+import dev.kelvin.proto.history.SnapshotPart;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.AtomicMoveNotSupportedException;
@@ -67,7 +68,7 @@ public final class Snapshots {
     for (int failed = 1; ; failed++) {
       try (var exchange =
           session.client().open(method, SnapshotRequest.getDefaultInstance(), true)) {
-        return receive(exchange, part, session);
+        return receive(exchange, part, session, failed >= session.endpoints().size());
       } catch (ServerException e) {
         if (e.code() != ServerException.UNIMPLEMENTED || !method.equals(NATIVE)) {
           throw e;
@@ -102,9 +103,16 @@ public final class Snapshots {
     }
   }
 
-  /** Writes the snapshot to {@code part}, syncs the file, and returns its size in bytes. */
+  /**
+   * Writes the snapshot to {@code part}, syncs the file, and returns its size in bytes.
+   *
+   * @param lastResort whether to take the snapshot of a member without a leader
+   */
   private static long receive(
-      Exchange<SnapshotRequest, SnapshotResponse> exchange, Path part, Session session)
+      Exchange<SnapshotRequest, SnapshotResponse> exchange,
+      Path part,
+      Session session,
+      boolean lastResort)
       throws IOException, Lost {
     long size = 0;
     long said = System.nanoTime();
@@ -118,6 +126,13 @@ public final class Snapshots {
             throw new Lost(exchange.endpoint() + " sent nothing", null);
           }
           return size;
+        }
+        if (size == 0 && SnapshotPart.parseFrom(response.toByteString()).getLeaderless()) {
+          var text = exchange.endpoint() + " has no leader";
+          if (!lastResort) {
+            throw new Lost(text, null);
+          }
+          session.say(text + ", so its snapshot can lack acknowledged writes");
         }
         response.getBlob().writeTo(out);
         size += response.getBlob().size();

@@ -8,7 +8,6 @@ import dev.kelvin.store.model.Member;
 import dev.kelvin.store.model.NoSpaceException;
 import dev.kelvin.store.snapshot.BadSnapshotFileException;
 import dev.kelvin.store.snapshot.Restoration;
-import dev.kelvin.store.snapshot.SnapshotHeader;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -64,9 +63,9 @@ public final class SnapshotRestorer {
     var self = node.founder();
     LOG.infof("founding cluster %016x as member %016x from %s", clusterId, self.id(), from.file());
     directory.clear(self.incarnation());
-    SnapshotHeader header;
+    Restoration.Result result;
     try {
-      header = Storage.restore(directory, settings, clusterId, self, from, rootHash);
+      result = Storage.restore(directory, settings, clusterId, self, from, rootHash);
     } catch (BadSnapshotFileException | NoSpaceException | UncheckedIOException e) {
       directory.clear(self.incarnation());
       var remedy =
@@ -75,6 +74,7 @@ public final class SnapshotRestorer {
           "cannot found a cluster from a snapshot: " + e.getMessage() + remedy, e);
     }
 
+    var header = result.header();
     LOG.infof(
         "took over %d keys and %d leases of %s at revision %d%s",
         header.keys(),
@@ -84,7 +84,7 @@ public final class SnapshotRestorer {
         from.bump() == 0
             ? ""
             : "; all up to %d is compacted".formatted(header.revision() + from.bump()));
-    if (from.bump() == 0) {
+    if (from.bump() == 0 && !result.bumped()) {
       LOG.warnf(
           "revisions go on at %d: a client that saw later ones of the old cluster may wait for"
               + " events in vain, or take new data for what it knows. If there are such clients,"

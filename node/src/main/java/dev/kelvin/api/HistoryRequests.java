@@ -4,6 +4,8 @@ import com.google.protobuf.MessageLite;
 import dev.kelvin.api.call.Exchange;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.history.ChangesRequest;
+import dev.kelvin.proto.history.ChangesResponse;
+import dev.kelvin.proto.history.DigestRequest;
 import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.proto.history.HistoryStatusRequest;
 import dev.kelvin.proto.history.HoldRequest;
@@ -16,12 +18,18 @@ import dev.kelvin.store.model.Effort;
 import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Outcome;
 import dev.kelvin.store.model.Past;
+import java.security.SecureRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /** Answers the calls for the past of a cluster, as {@link RequestHandler} does those for keys. */
 @NullMarked
 public final class HistoryRequests {
+  /** The longest value of most clusters. A page with a longer one takes more memory afterwards. */
+  private static final int USUAL_VALUE_BYTES = 1536 << 10;
+
+  private static final long PROCESS_ID = new SecureRandom().nextLong();
+
   private final Node node;
   private final RequestHandler requests;
 
@@ -63,11 +71,32 @@ public final class HistoryRequests {
   }
 
   public void changes(ChangesRequest request, Exchange exchange) {
-    read(request, pageBytes(), exchange, rows -> rows.changes(request, System.currentTimeMillis()));
+    read(
+        request,
+        pageBytes(),
+        exchange,
+        rows -> signed(rows.changes(request, System.currentTimeMillis())));
+  }
+
+  private static Outcome signed(Outcome outcome) {
+    return outcome instanceof Outcome.Done(ChangesResponse page)
+        ? new Outcome.Done(page.toBuilder().setProcessId(PROCESS_ID).build())
+        : outcome;
+  }
+
+  public void digest(DigestRequest request, Exchange exchange) {
+    requests.linearizable(
+        request,
+        exchange,
+        () ->
+            requests
+                .store()
+                .wholeInPool(exchange, reader -> new Outcome.Done(stamped(reader.digest()))));
   }
 
   private long pageBytes() {
-    return (long) Past.PAGE_BYTES + requests.limits().maxRequestBytes();
+    return (long) Past.PAGE_BYTES
+        + Math.min(USUAL_VALUE_BYTES, requests.limits().maxRequestBytes());
   }
 
   private void read(
@@ -84,9 +113,15 @@ public final class HistoryRequests {
         exchange,
         () ->
             requests.reserve(
-                _ -> bytes,
+                bytes,
                 exchange,
-                () -> requests.store().inPool(Effort.SHORT, exchange, checked)));
+                reserved ->
+                    requests
+                        .store()
+                        .inPool(
+                            Effort.SHORT,
+                            reserved,
+                            reader -> reserved.charge(checked.apply(reader)))));
   }
 
   public void hold(HoldRequest request, Exchange exchange) {

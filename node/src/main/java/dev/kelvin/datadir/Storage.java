@@ -23,7 +23,6 @@ import dev.kelvin.store.rocks.FileStoreDirectory;
 import dev.kelvin.store.rocks.StoreConfig;
 import dev.kelvin.store.snapshot.Restoration;
 import dev.kelvin.store.snapshot.RevisionBump;
-import dev.kelvin.store.snapshot.SnapshotHeader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,14 +116,14 @@ public final class Storage {
    * @throws dev.kelvin.store.snapshot.BadSnapshotFileException if the file is damaged or incomplete
    * @throws NoSpaceException if the disk has too little space
    */
-  public static SnapshotHeader restore(
+  public static Restoration.Result restore(
       DataDirectory directory,
       StorageSettings settings,
       long clusterId,
       Member first,
       Restoration from,
       Optional<String> rootHash) {
-    var header =
+    var result =
         from.restore(
             FileStoreDirectory.open(directory.store()),
             storeConfig(settings),
@@ -139,7 +138,7 @@ public final class Storage {
             at.index(),
             at.term())
         .close();
-    return header;
+    return result;
   }
 
   /** Creates the empty log of a member that gets its data from the leader. */

@@ -171,6 +171,13 @@ public interface Reader {
   /** Returns the current position, without a time. Reads only memory. */
   HistoryStatus historyStatus();
 
+  /**
+   * As {@link #historyStatus}, with a digest. The whole store is scanned.
+   *
+   * @throws dev.kelvin.store.model.NoSpaceException while a large command waits for space
+   */
+  HistoryStatus digest();
+
   /** Reads the past, as one state of the store has it. */
   Outcome history(Function<Past, Outcome> work);
 

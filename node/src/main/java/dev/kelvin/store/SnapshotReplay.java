@@ -4,7 +4,9 @@ import dev.kelvin.auth.AuthState;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.history.ChangesResponse;
+import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.proto.history.JournalPosition;
+import dev.kelvin.proto.history.Mark;
 import dev.kelvin.proto.journal.JournalState;
 import dev.kelvin.proto.migration.MigrationPhase;
 import dev.kelvin.proto.migration.MigrationState;
@@ -18,9 +20,12 @@ import dev.kelvin.store.command.ReplayChecks;
 import dev.kelvin.store.command.ReplayRequests;
 import dev.kelvin.store.model.JournalPositions;
 import dev.kelvin.store.model.Journals;
+import dev.kelvin.store.model.Member;
+import dev.kelvin.store.model.MemberChange;
 import dev.kelvin.store.model.StateMachine;
 import dev.kelvin.store.rocks.ClosedStore;
 import dev.kelvin.store.rocks.FileStoreDirectory;
+import dev.kelvin.store.rocks.ProvenanceRow;
 import dev.kelvin.store.rocks.StoreConfig;
 import dev.kelvin.store.snapshot.BadSnapshotFileException;
 import dev.kelvin.store.snapshot.Checkpoints;
@@ -32,6 +37,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -42,6 +48,10 @@ import org.jspecify.annotations.NullMarked;
 public final class SnapshotReplay implements AutoCloseable {
   private static final StoreConfig CONFIG = StoreConfig.sized(32 << 20, 64 << 20);
 
+  private static final Member FOUNDER =
+      new Member(1, "test", List.of(), List.of(), false, 1, CommandCodec.CURRENT);
+
+  private final StoreConfig config;
   private final FileStoreDirectory directory;
   private final SnapshotHeader header;
   private final JournalState original;
@@ -49,10 +59,11 @@ public final class SnapshotReplay implements AutoCloseable {
   private Store store;
   private JournalPosition position;
 
-  private SnapshotReplay(Path snapshot, Path work) {
+  SnapshotReplay(Path snapshot, Path work, StoreConfig config) {
+    this.config = config;
     directory = FileStoreDirectory.open(work.resolve("store"));
     var path = directory.fresh();
-    header = Restoration.extract(snapshot, path, CONFIG);
+    header = Restoration.extract(snapshot, path, config);
     directory.adopt(path);
     original = Checkpoints.read(directory.env(), path).journal();
     if (Journals.isOn(original)) {
@@ -63,20 +74,20 @@ public final class SnapshotReplay implements AutoCloseable {
               .build();
       ClosedStore.change(
           directory,
-          CONFIG,
+          config,
           (meta, rows) -> {
             rows.delete(Alarms.ROW);
             return meta.withJournal(copy);
           });
     }
-    store = Store.open(directory, CONFIG);
+    store = Store.open(directory, config);
     position = store.historyStatus().getNow().getPosition();
     requests = new ReplayRequests(store.revision(), () -> 1, this::write);
   }
 
   /** Opens a copy of a snapshot in an empty directory, which the caller deletes afterwards. */
   public static SnapshotReplay open(Path snapshot, Path work) {
-    return new SnapshotReplay(snapshot, work);
+    return new SnapshotReplay(snapshot, work, CONFIG);
   }
 
   /** Where the next page must begin at the latest. This can be within a revision. */
@@ -166,16 +177,51 @@ public final class SnapshotReplay implements AutoCloseable {
     return store;
   }
 
+  /** The ID of the snapshot's cluster. */
+  public long clusterId() {
+    return store.cluster().id();
+  }
+
+  /** The last mark in the snapshot. It has no time if there is none. */
+  public Mark snapshotMark() {
+    return original.getLastMark();
+  }
+
   /**
-   * Skips the revisions up to this one, as {@link RevisionBump} describes it. No page may follow.
+   * Prepares the state for a new cluster. No page may follow.
+   *
+   * @param revision those up to it are skipped, as {@link RevisionBump} describes it; 0 for none
+   * @param replacedIds other clusters in whose place the new one is founded
    */
-  public void bumpTo(long revision) {
-    long revisions = revision - reader().revision();
-    if (revisions > 0) {
-      store.flush();
-      store.close();
-      RevisionBump.apply(directory, CONFIG, revisions);
-      store = Store.open(directory, CONFIG);
+  public void finish(long revision, List<Long> replacedIds) {
+    long revisions = Math.max(0, revision - reader().revision());
+    if (revisions == 0 && replacedIds.isEmpty()) {
+      return;
+    }
+    var provenance = store.provenance().toBuilder().setBumped(revisions > 0);
+    provenance.addAllClusterIds(replacedIds);
+    store.flush();
+    store.close();
+    ClosedStore.change(
+        directory,
+        config,
+        (meta, rows) -> {
+          rows.put(ProvenanceRow.KEY, provenance.build().toByteArray());
+          return RevisionBump.bumped(meta, revisions);
+        });
+    store = Store.open(directory, config);
+  }
+
+  /**
+   * Founds a store from a snapshot file as a node does, in an empty directory. Returns its status
+   * with a digest.
+   */
+  public static HistoryStatus found(Path snapshot, Path work) {
+    var directory = FileStoreDirectory.open(work.resolve("store"));
+    new Restoration(snapshot, 0, false)
+        .restore(directory, CONFIG, new MemberChange.Found(1, FOUNDER), Optional.empty(), 0);
+    try (var founded = Store.open(directory, CONFIG)) {
+      return founded.digest();
     }
   }
 

@@ -8,6 +8,7 @@ import dev.kelvin.proto.etcdserverpb.HashKVRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.history.HistoryStatus;
+import dev.kelvin.proto.history.Provenance;
 import dev.kelvin.proto.journal.JournalState;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.raft.Entry;
@@ -34,6 +35,7 @@ import dev.kelvin.store.model.RangeCursor;
 import dev.kelvin.store.model.StateMachine;
 import dev.kelvin.store.model.StoreMeter;
 import dev.kelvin.store.read.DatabaseCursor;
+import dev.kelvin.store.rocks.ProvenanceRow;
 import dev.kelvin.store.rocks.StoreConfig;
 import dev.kelvin.store.rocks.StoreDirectory;
 import dev.kelvin.store.rocks.StoreException;
@@ -76,7 +78,7 @@ public final class Store implements StateMachine, Reader {
   private volatile LeaseListener leaseListener = LeaseListener.NOBODY;
   private volatile Consumer<ByteString> secretListener = _ -> {};
   private volatile LoggedUsers loggedUsers;
-  private final Exports exports = new Exports(this, this::verify);
+  private final Exports exports = new Exports(this::checkpoint, this::discard, this::verify);
 
   private Store(StoreDirectory directory, StoreConfig config) {
     this.directory = directory;
@@ -226,6 +228,10 @@ public final class Store implements StateMachine, Reader {
   @Override
   public Outcome catalog(Function<Catalog, Outcome> work) {
     return read(source -> work.apply(new CatalogRows(source)));
+  }
+
+  Provenance provenance() {
+    return read(source -> ProvenanceRow.decode(source.get(ProvenanceRow.KEY)));
   }
 
   /** Sets whether this member keeps compacted events for backups. */
@@ -389,18 +395,24 @@ public final class Store implements StateMachine, Reader {
 
   @Override
   public Snapshot checkpoint() {
-    var path = directory.fresh();
-    try {
-      use(
-          state -> {
-            state.copy(() -> Checkpoints.create(state.database(), path));
-            return null;
-          });
-      return new Snapshot(Checkpoints.meta(directory.env(), path), path);
-    } catch (RuntimeException e) {
-      directory.discard(path);
-      throw e;
-    }
+    return checkpoint(false).snapshot();
+  }
+
+  private Checkpoints.Checked checkpoint(boolean withDigest) {
+    return use(
+        state ->
+            Checkpoints.create(
+                state, directory, withDigest ? Digests::statusOf : same -> same.meta().status()));
+  }
+
+  @Override
+  public HistoryStatus digest() {
+    return use(
+        state -> {
+          try (var source = state.indexedState()) {
+            return Digests.statusOf(source);
+          }
+        });
   }
 
   /**

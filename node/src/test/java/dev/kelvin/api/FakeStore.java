@@ -363,6 +363,11 @@ public final class FakeStore implements Reader {
   }
 
   @Override
+  public HistoryStatus digest() {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
   public HistoryStatus historyStatus() {
     throw new UnsupportedOperationException();
   }

@@ -77,7 +77,7 @@ class EveryCallIT {
       Auth/AuthEnable Auth/AuthDisable Auth/UserAdd Auth/UserGet Auth/UserList Auth/UserDelete
       Auth/UserChangePassword Auth/UserGrantRole Auth/UserRevokeRole Auth/RoleAdd Auth/RoleGet
       Auth/RoleList Auth/RoleDelete Auth/RoleGrantPermission Auth/RoleRevokePermission
-          History/Versions History/Snapshot History/Hold History/Changes Migration/Status Migration/Replay""");
+          History/Versions History/Snapshot History/Hold History/Changes History/Digest Migration/Status Migration/Replay""");
 
   /** Bootstrap and Join change nothing at a member. Only TLS guards the last three. */
   private static final Map<String, Rule> PEER_PORT =

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -231,17 +232,17 @@ final class LogApplier {
   }
 
   /**
-   * Runs work that copies the database, while no large command is being written.
+   * Runs work while no large command is being written.
    *
    * @throws NoSpaceException if a large command is unfinished because the disk is full
    */
-  void copy(Runnable work) {
+  <T> T betweenLargeCommands(Supplier<T> work) {
     streaming.lock();
     try {
       if (unfinished) {
         throw new NoSpaceException("a large request waits for space on the disk");
       }
-      work.run();
+      return work.get();
     } finally {
       streaming.unlock();
     }

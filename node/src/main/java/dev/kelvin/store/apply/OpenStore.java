@@ -34,8 +34,10 @@ import dev.kelvin.store.scan.RangeCount;
 import dev.kelvin.store.scan.VersionCache;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDBException;
@@ -65,7 +67,6 @@ public final class OpenStore {
   private final Reservation leaseMemory;
   private final ReadOptions everywhere = new ReadOptions();
   private final ReadOptions memory = new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
-  private final ReadOptions disk = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER);
 
   /** Held while the cache changes, and when the publication of a batch begins. */
   private final ReentrantLock publishing = new ReentrantLock();
@@ -75,6 +76,9 @@ public final class OpenStore {
   private volatile Meta meta;
   private volatile Alarms alarms;
   private volatile AuthState auth;
+
+  /** Null unless the database is being copied. */
+  private volatile PinnedStates copied;
 
   /** Takes over the database. Closes it if this fails. */
   public OpenStore(CachedDatabase database, StoreConfig config, StoreMeter meter) {
@@ -108,11 +112,7 @@ public final class OpenStore {
   }
 
   public Position durable() {
-    try {
-      return Meta.decode(database.db().get(disk, Meta.ROW)).applied();
-    } catch (RocksDBException e) {
-      throw new StoreException(e);
-    }
+    return database.durableMeta().applied();
   }
 
   public Lease lease(long id) {
@@ -147,10 +147,33 @@ public final class OpenStore {
   }
 
   /**
-   * Runs {@code work}, which copies the database, at a time when no large command is being written.
+   * Copies the database at a time when no large command is being written, and while other entries
+   * are applied.
+   *
+   * @param work makes the copy, and returns its state row
+   * @return the state of the copy as this database has it, which the caller must close; empty if
+   *     the database was in no such state meanwhile
    */
-  public void copy(Runnable work) {
-    applier.copy(work);
+  public Optional<DatabaseSource> copy(Supplier<Meta> work) {
+    return applier.betweenLargeCommands(
+        () -> {
+          // A checkpoint of RocksDB 11.8.1 can lack the newest memtable if a flush is under way.
+          database.flush();
+          try (var states = new PinnedStates(database)) {
+            copied = states;
+            states.pin();
+            var found = work.get();
+            states.pin();
+            return states.take(found);
+          } finally {
+            copied = null;
+          }
+        });
+  }
+
+  /** Returns the current state, with all its rows indexed. The caller must close it. */
+  public DatabaseSource indexedState() {
+    return applier.betweenLargeCommands(() -> DatabaseSource.snapshot(database));
   }
 
   Alarms currentAlarms() {
@@ -173,6 +196,10 @@ public final class OpenStore {
     }
     if (nextAuth != auth) {
       rows.put(AuthRow.KEY, nextAuth.encode());
+    }
+    var states = copied;
+    if (states != null) {
+      states.pin();
     }
     long even = sequence;
     publishing.lock();
@@ -383,6 +410,5 @@ public final class OpenStore {
     database.retire();
     everywhere.close();
     memory.close();
-    disk.close();
   }
 }

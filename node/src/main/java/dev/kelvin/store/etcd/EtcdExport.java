@@ -88,6 +88,13 @@ public final class EtcdExport implements SnapshotContent {
           throw new IllegalStateException("the store is closed");
         }
       }
+      if (counting.liveKeys != origin.getKeys() || counting.leases != origin.getLeases()) {
+        throw new UnusableFileException(
+            checkpoint,
+            "has %d keys and %d leases, but a copy of its history would have %d and %d"
+                .formatted(
+                    origin.getKeys(), origin.getLeases(), counting.liveKeys, counting.leases));
+      }
       pages.addAll(counting.bolt.finish());
       bytes = counting.bolt.bytes();
       output = new Pass(new BoltWriter(pages), origin);
@@ -147,6 +154,10 @@ public final class EtcdExport implements SnapshotContent {
     private final BoltWriter.Tree keys;
     private boolean hasLeases = true;
     private long lastRevision = 1;
+    private long leases;
+
+    /** The keys that a reader of the file has after the events so far. */
+    private long liveKeys;
 
     Pass(BoltWriter bolt, Origin origin) throws IOException {
       this.bolt = bolt;
@@ -193,6 +204,7 @@ public final class EtcdExport implements SnapshotContent {
                   .setTtl(lease.ttl())
                   .setOwn(lease.own())
                   .build());
+      leases++;
       rows.next();
       return true;
     }
@@ -215,6 +227,8 @@ public final class EtcdExport implements SnapshotContent {
                 ? KeyValue.newBuilder().setKey(event.key()).build()
                 : version.toKeyValue(event.key()));
         lastRevision = version.mod();
+        boolean replaces = event.previousMod() != 0 && version.mod() > meta.compact();
+        liveKeys += (version.deleted() ? 0 : 1) - (replaces ? 1 : 0);
       }
       events.next();
       return true;

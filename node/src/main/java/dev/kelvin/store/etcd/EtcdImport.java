@@ -1,9 +1,11 @@
 package dev.kelvin.store.etcd;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.proto.etcdfiles.Origin;
 import dev.kelvin.proto.etcdfiles.StoredLease;
 import dev.kelvin.store.apply.Alarms;
 import dev.kelvin.store.model.Alarm;
+import dev.kelvin.store.model.Change;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Lease;
@@ -19,6 +21,7 @@ import dev.kelvin.store.scan.DatabaseSource;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.zip.CRC32C;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
@@ -41,6 +44,9 @@ public final class EtcdImport {
 
   /** The newest versions in the batch, which the database does not show yet. */
   private final Map<ByteString, Version> unwritten = new HashMap<>();
+
+  /** Of the versions as the file has them. */
+  private final CRC32C read = new CRC32C();
 
   private long keys;
   private long leases;
@@ -74,7 +80,7 @@ public final class EtcdImport {
           "has %d leases, and this node has room for %d: give all members more memory (--memory)"
               .formatted(leases, maxLeases));
     }
-    long revision = file.versions(this::change);
+    long revision = versions();
     var meta =
         new Meta(
             Position.START,
@@ -98,8 +104,46 @@ public final class EtcdImport {
       batch.put(AuthRow.KEY, users.encode());
     }
     write(0);
+    requireAllVersions();
     attachKeys();
+
     return new Result(meta, keys, leases);
+  }
+
+  /**
+   * Returns the revision. A file of an earlier release of Kelvin can end with a part of a large
+   * command, which its cluster had not finished.
+   */
+  private long versions() throws IOException {
+    long last = file.origin().map(Origin::getRevision).orElse(Long.MAX_VALUE);
+    long revision =
+        file.versions(
+            (key, version) -> {
+              if (version.mod() <= last) {
+                change(key, version);
+              }
+            });
+    return Math.max(Math.min(revision, last), file.compactRevision());
+  }
+
+  private void requireAllVersions() throws IOException {
+    var stored = new CRC32C();
+    try (var source = DatabaseSource.snapshot(database)) {
+      source.events(
+          0,
+          0,
+          change -> {
+            add(stored, change);
+            return true;
+          });
+    }
+    if (stored.getValue() != read.getValue()) {
+      throw new UnusableFileException(file.path, "has other versions than its copy in the store");
+    }
+  }
+
+  private static void add(CRC32C checksum, Change change) {
+    checksum.update(change.kv().toByteArray());
   }
 
   private void lease(StoredLease lease, boolean ofKelvin) {
@@ -113,6 +157,7 @@ public final class EtcdImport {
 
   private void change(ByteString key, Version version) {
     put(key, version, version.version() == 1 ? null : newest(key));
+    add(read, RowFormat.change(key, version, null));
     long before = readBytes;
     readBytes += key.size() + version.valueBytes();
     if (readBytes / PROGRESS_BYTES > before / PROGRESS_BYTES) {

@@ -22,6 +22,8 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -245,6 +247,15 @@ public class Database {
   public byte[] get(byte[] row) {
     try {
       return db.get(row);
+    } catch (RocksDBException e) {
+      throw new StoreException(e);
+    }
+  }
+
+  /** Returns the state row that a crash would leave. */
+  public Meta durableMeta() {
+    try (var disk = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER)) {
+      return Meta.decode(db.get(disk, Meta.ROW));
     } catch (RocksDBException e) {
       throw new StoreException(e);
     }

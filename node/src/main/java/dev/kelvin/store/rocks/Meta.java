@@ -80,6 +80,7 @@ public record Meta(
         .setNow(
             Mark.newBuilder().setPosition(JournalPositions.of(revision, journal.getSequence(), 0)))
         .setCompactRevision(Math.max(0, compact))
+        .setLastMarkTimeMillis(journal.getLastMark().getTimeMillis())
         .build();
   }
 

@@ -279,7 +279,7 @@ public final class DatabaseSource implements Source, AutoCloseable {
   /**
    * Visits events, also compacted ones. Returns the last revision whose events were all visited.
    */
-  long events(long from, int sub, Predicate<Change> visitor) {
+  public long events(long from, int sub, Predicate<Change> visitor) {
     // A large command is written in parts. Its events can exist before their revision is the
     // current one.
     try (var bound = new Slice(RowFormat.event(meta.revision() + 1, 0));

@@ -1,5 +1,6 @@
 package dev.kelvin.store.snapshot;
 
+import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.raft.SnapshotMeta;
 import dev.kelvin.store.apply.OpenStore;
 import dev.kelvin.store.model.StateMachine.BadSnapshotException;
@@ -8,9 +9,12 @@ import dev.kelvin.store.model.StoreMeter;
 import dev.kelvin.store.rocks.Database;
 import dev.kelvin.store.rocks.Meta;
 import dev.kelvin.store.rocks.StoreConfig;
+import dev.kelvin.store.rocks.StoreDirectory;
 import dev.kelvin.store.rocks.StoreException;
 import dev.kelvin.store.scan.CachedDatabase;
+import dev.kelvin.store.scan.DatabaseSource;
 import java.nio.file.Path;
+import java.util.function.Function;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.Env;
 import org.rocksdb.Options;
@@ -22,18 +26,44 @@ import org.rocksdb.SstFileReader;
 public final class Checkpoints {
   private static final int OPEN_FILES = 20;
 
+  /** Only a flush that begins by itself in the same moment spoils a try. */
+  private static final int TRIES = 20;
+
+  /** A checkpoint, and what the live database says of the same state. */
+  public record Checked(Snapshot snapshot, HistoryStatus status) {}
+
   private Checkpoints() {}
 
-  public static void create(Database database, String path) {
+  /**
+   * Makes a checkpoint of a state that the store has during this call.
+   *
+   * @param witness reads that state in the live database
+   */
+  public static Checked create(
+      OpenStore live, StoreDirectory directory, Function<DatabaseSource, HistoryStatus> witness) {
+    for (int i = 0; i < TRIES; i++) {
+      var path = directory.fresh();
+      try (var same =
+          live.copy(() -> create(live.database(), directory.env(), path)).orElse(null)) {
+        if (same != null) {
+          return new Checked(new Snapshot(meta(same.meta()), path), witness.apply(same));
+        }
+      } catch (RuntimeException e) {
+        directory.discard(path);
+        throw e;
+      }
+      directory.discard(path);
+    }
+    throw new IllegalStateException("no checkpoint has the state of the store");
+  }
+
+  private static Meta create(Database database, Env env, String path) {
     try (var checkpoint = Checkpoint.create(database.db())) {
       checkpoint.createCheckpoint(path);
     } catch (RocksDBException e) {
       throw Database.failure(e);
     }
-  }
-
-  public static SnapshotMeta meta(Env env, String path) {
-    return meta(read(env, path));
+    return read(env, path);
   }
 
   /** Reads the state of a database, and changes none of its files. */
@@ -76,7 +106,7 @@ public final class Checkpoints {
   }
 
   /**
-   * Verifies all blocks of a table file. {@link #meta(Env, String)} has read the others.
+   * Verifies all blocks of a table file. {@link #read} has read the others.
    *
    * @param original directory of the database. Errors name it, because the checkpoint is deleted.
    */

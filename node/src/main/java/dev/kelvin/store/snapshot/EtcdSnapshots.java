@@ -119,7 +119,7 @@ public final class EtcdSnapshots {
 
   private static Path export(Path from, Path work) throws IOException {
     var store = work.resolve("store");
-    var header = SnapshotFile.extract(from, store).header();
+    var header = Restoration.extract(from, store.toString(), StoreConfig.sized(8 << 20, 16 << 20));
     var status = Checkpoints.read(Env.getDefault(), store.toString()).status();
     // Only its owner can read such a file.
     var file = Files.createTempFile(work, "etcd", ".db");

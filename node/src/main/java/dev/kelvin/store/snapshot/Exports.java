@@ -1,8 +1,9 @@
 package dev.kelvin.store.snapshot;
 
 import dev.kelvin.store.etcd.EtcdExport;
+import dev.kelvin.store.etcd.UnusableFileException;
 import dev.kelvin.store.model.SnapshotContent;
-import dev.kelvin.store.model.StateMachine;
+import dev.kelvin.store.model.StateMachine.Snapshot;
 import dev.kelvin.store.rocks.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,11 +13,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import org.rocksdb.Env;
+import java.util.function.Consumer;
 
 /** The copies of a store that clients are saving as snapshot files. */
 public final class Exports implements AutoCloseable {
-  private final StateMachine store;
+  private final Source source;
+  private final Consumer<Snapshot> discard;
   private final FileCheck check;
   private final Set<SnapshotExport> open = ConcurrentHashMap.newKeySet();
 
@@ -25,8 +27,14 @@ public final class Exports implements AutoCloseable {
 
   private volatile boolean closed;
 
-  public Exports(StateMachine store, FileCheck check) {
-    this.store = store;
+  /** Makes the checkpoints. */
+  public interface Source {
+    Checkpoints.Checked checkpoint(boolean withDigest);
+  }
+
+  public Exports(Source source, Consumer<Snapshot> discard, FileCheck check) {
+    this.source = source;
+    this.discard = discard;
     this.check = check;
   }
 
@@ -37,24 +45,25 @@ public final class Exports implements AutoCloseable {
       if (closed) {
         throw new IllegalStateException("the store is closed");
       }
-      var snapshot = store.checkpoint();
+      var checkpoint = source.checkpoint(format == SnapshotExport.Format.NATIVE_WITH_DIGEST);
+      var snapshot = checkpoint.snapshot();
       try {
         var path = Path.of(snapshot.path());
         var header = SnapshotHeaders.of(path, savedAt, writer, () -> closed);
-        var status = Checkpoints.read(Env.getDefault(), snapshot.path()).status();
+
         var export =
             new SnapshotExport(
                 header,
-                status,
+                checkpoint.status(),
                 content(format, header, path),
                 closing -> {
                   open.remove(closing);
-                  store.discard(snapshot);
+                  discard.accept(snapshot);
                 });
         open.add(export);
         return export;
       } catch (RuntimeException e) {
-        store.discard(snapshot);
+        discard.accept(snapshot);
         throw e;
       }
     } finally {
@@ -63,11 +72,13 @@ public final class Exports implements AutoCloseable {
   }
 
   private SnapshotContent content(SnapshotExport.Format format, SnapshotHeader header, Path path) {
-    if (format == SnapshotExport.Format.NATIVE) {
+    if (format != SnapshotExport.Format.ETCD) {
       return new NativeExport(header, path, check);
     }
     try {
       return new EtcdExport(path, header.origin(), () -> closed);
+    } catch (UnusableFileException e) {
+      throw new BadSnapshotFileException(e.getMessage(), e);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (StoreException e) {

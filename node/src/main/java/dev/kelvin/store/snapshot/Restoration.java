@@ -1,7 +1,10 @@
 package dev.kelvin.store.snapshot;
 
 import dev.kelvin.auth.RootPassword;
+import dev.kelvin.proto.etcdfiles.Origin;
+import dev.kelvin.proto.history.Provenance;
 import dev.kelvin.proto.journal.JournalState;
+import dev.kelvin.store.apply.OpenStore;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Lease;
@@ -9,11 +12,13 @@ import dev.kelvin.store.model.MemberChange;
 import dev.kelvin.store.model.Members;
 import dev.kelvin.store.model.NoSpaceException;
 import dev.kelvin.store.model.Position;
+import dev.kelvin.store.model.StoreMeter;
 import dev.kelvin.store.model.UnknownFormatException;
 import dev.kelvin.store.rocks.AuthRow;
 import dev.kelvin.store.rocks.Database;
 import dev.kelvin.store.rocks.FileStoreDirectory;
 import dev.kelvin.store.rocks.Meta;
+import dev.kelvin.store.rocks.ProvenanceRow;
 import dev.kelvin.store.rocks.RowBatch;
 import dev.kelvin.store.rocks.RowFormat;
 import dev.kelvin.store.rocks.StoreConfig;
@@ -22,7 +27,10 @@ import dev.kelvin.store.scan.CachedDatabase;
 import dev.kelvin.store.scan.DatabaseSource;
 import dev.kelvin.store.scan.LeaseRows;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.rocksdb.Env;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -40,6 +48,15 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
    * store, and the log begins after it.
    */
   public static final Position FOUNDED = new Position(1, 1);
+
+  private static final int MAX_ANCESTORS = 100;
+
+  /**
+   * What a new cluster has taken over.
+   *
+   * @param bumped whether the file's own revision lies beyond those of the old cluster
+   */
+  public record Result(SnapshotHeader header, boolean bumped) {}
 
   /**
    * Checks that both options are used together, as in etcd.
@@ -67,7 +84,7 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
    *     unchanged
    * @throws NoSpaceException when the disk is full; the live database is unchanged
    */
-  public SnapshotHeader restore(
+  public Result restore(
       FileStoreDirectory directory,
       StoreConfig config,
       MemberChange.Found first,
@@ -76,29 +93,65 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
     var path = directory.fresh();
     try {
       var header = extract(file, path, config);
-      prepare(directory, path, config, header, first, rootHash, clusterFormat);
+      boolean bumped = prepare(directory, path, config, first, rootHash, clusterFormat);
       var old = directory.live();
       directory.adopt(path);
       directory.discard(old);
-      return header;
+      return new Result(header, bumped);
     } catch (RuntimeException e) {
       directory.discard(path);
       throw e;
     }
   }
 
-  /** Makes a database of a snapshot file in either format. */
+  /** Makes a database of a snapshot file in either format. All its rows are indexed. */
   public static SnapshotHeader extract(Path file, String directory, StoreConfig config) {
-    return EtcdSnapshots.is(file)
-        ? EtcdSnapshots.extract(file, directory, config)
-        : SnapshotFile.extract(file, Path.of(directory)).header();
+    var header =
+        EtcdSnapshots.is(file)
+            ? EtcdSnapshots.extract(file, directory, config)
+            : SnapshotFile.extract(file, Path.of(directory)).header();
+    try {
+      var meta = finishLargeCommand(directory, config);
+      if (meta.revision() != header.revision()
+          || meta.compact() != header.compact()
+          || meta.cluster().id() != header.cluster()) {
+        throw new BadSnapshotFileException(
+            file + " is damaged: its header and its content are of different states");
+      }
+      return meta.format() == header.storeFormat()
+          ? header
+          : SnapshotHeaders.of(Path.of(directory), header.savedAt(), header.writer(), () -> false);
+    } catch (RocksDBException e) {
+      throw unusable(file, e);
+    } catch (StoreException | UnknownFormatException e) {
+      throw new BadSnapshotFileException(file + " is damaged: " + e.getMessage(), e);
+    }
   }
 
-  private void prepare(
+  /**
+   * A file of an earlier release can have been made in the middle of a large command. Opening the
+   * store indexes its rows or removes them, as after a crash.
+   */
+  private static Meta finishLargeCommand(String directory, StoreConfig config)
+      throws RocksDBException {
+    var store =
+        new OpenStore(
+            new CachedDatabase(Env.getDefault(), directory, config, false),
+            config,
+            new StoreMeter());
+    try {
+      store.database().flush();
+      return store.meta();
+    } finally {
+      store.close();
+    }
+  }
+
+  /** Returns whether the file was bumped. */
+  private boolean prepare(
       FileStoreDirectory directory,
       String path,
       StoreConfig config,
-      SnapshotHeader header,
       MemberChange.Found first,
       Optional<String> rootHash,
       int clusterFormat) {
@@ -106,19 +159,13 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
     try {
       database = new CachedDatabase(directory.env(), path, config, false);
     } catch (RocksDBException e) {
-      throw unusable(e);
+      throw unusable(file, e);
     }
     try {
       // The data may have been damaged on the disk before the snapshot was taken. Only RocksDB's
       // own checksums show this.
       database.db().verifyChecksum();
       var meta = Meta.decode(database.get(Meta.ROW));
-      if (meta.revision() != header.revision()
-          || meta.compact() != header.compact()
-          || meta.cluster().id() != header.cluster()) {
-        throw new BadSnapshotFileException(
-            file + " is damaged: its header and its content are of different states");
-      }
       var batch = new RowBatch(database.events());
       try (var rows = DatabaseSource.latest(database, meta)) {
         new LeaseRows(rows)
@@ -132,18 +179,24 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
         var users = RootPassword.apply(AuthRow.decode(database.get(AuthRow.KEY)), rootHash.get());
         batch.put(AuthRow.KEY, users.encode());
       }
-      batch.put(
-          Meta.ROW,
+      var provenance = ProvenanceRow.decode(database.get(ProvenanceRow.KEY));
+      batch.put(ProvenanceRow.KEY, provenance(meta.cluster(), provenance).toByteArray());
+      var founded =
           founded(
-                  meta,
-                  first,
-                  meta.users() || rootHash.isPresent(),
-                  journal(meta, clusterFormat, batch))
-              .encode());
+              meta,
+              first,
+              meta.users() || rootHash.isPresent(),
+              journal(meta, clusterFormat, batch));
+      batch.put(Meta.ROW, founded.encode());
       database.write(batch);
       database.flush();
+      if (!database.durableMeta().equals(founded)) {
+        throw new BadSnapshotFileException(
+            "the copy of " + file + " did not reach the disk whole; try again");
+      }
+      return provenance.getBumped();
     } catch (RocksDBException e) {
-      throw unusable(e);
+      throw unusable(file, e);
     } catch (StoreException | UnknownFormatException e) {
       throw new BadSnapshotFileException(file + " is damaged: " + e.getMessage(), e);
     } finally {
@@ -151,11 +204,27 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
     }
   }
 
-  private RuntimeException unusable(RocksDBException e) {
+  private static RuntimeException unusable(Path file, RocksDBException e) {
     return Database.failure(e) instanceof NoSpaceException full
         ? full
         : new BadSnapshotFileException(
             file + " is damaged: its database cannot be opened: " + e.getMessage(), e);
+  }
+
+  private Provenance provenance(ClusterState old, Provenance earlier) {
+    long parent =
+        EtcdSnapshots.is(file)
+            ? EtcdSnapshots.origin(file).map(Origin::getClusterId).orElse(0L)
+            : old.id();
+    return Provenance.newBuilder()
+        .addAllClusterIds(
+            Stream.of(List.of(parent), old.ancestors(), earlier.getClusterIdsList())
+                .flatMap(List::stream)
+                .filter(id -> id != 0)
+                .distinct()
+                .limit(MAX_ANCESTORS)
+                .toList())
+        .build();
   }
 
   private Meta founded(Meta meta, MemberChange.Found first, boolean users, JournalState journal) {
@@ -165,7 +234,7 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
         bumped.revision(),
         bumped.compact(),
         Members.apply(ClusterState.EMPTY, first).cluster(),
-        true,
+        meta.indexed(),
         users,
         journal);
   }

@@ -28,7 +28,7 @@ public final class RevisionBump {
     ClosedStore.change(directory, config, (meta, _) -> bumped(meta, revisions));
   }
 
-  static Meta bumped(Meta meta, long revisions) {
+  public static Meta bumped(Meta meta, long revisions) {
     if (revisions == 0) {
       return meta;
     }

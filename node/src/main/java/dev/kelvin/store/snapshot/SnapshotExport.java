@@ -19,6 +19,8 @@ public final class SnapshotExport implements AutoCloseable {
   /** Kelvin reads both. Its own is faster to write and to restore. */
   public enum Format {
     NATIVE,
+    /** The same bytes, and a digest in the {@link #status}. */
+    NATIVE_WITH_DIGEST,
     ETCD
   }
 

@@ -4,6 +4,7 @@ import static dev.kelvin.api.etcd.wire.RequestParser.parse;
 
 import dev.kelvin.api.HistoryRequests;
 import dev.kelvin.proto.history.ChangesRequest;
+import dev.kelvin.proto.history.DigestRequest;
 import dev.kelvin.proto.history.HistoryGrpc;
 import dev.kelvin.proto.history.HistoryStatusRequest;
 import dev.kelvin.proto.history.HoldRequest;
@@ -41,6 +42,8 @@ final class HistoryService implements BindableService {
             (in, call) -> history.versions(parse(VersionsRequest.parser(), in), call),
             "Hold",
             (in, call) -> history.hold(parse(HoldRequest.parser(), in), call),
+            "Digest",
+            (in, call) -> history.digest(parse(DigestRequest.parser(), in), call),
             "Changes",
             (in, call) -> history.changes(parse(ChangesRequest.parser(), in), call)),
         snapshots.nativeStreams());

@@ -1,6 +1,8 @@
 package dev.kelvin.api.etcd.service;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kelvin.api.RequestHandler;
+import dev.kelvin.api.call.InnerExchange;
 import dev.kelvin.api.etcd.stream.OpenStreams;
 import dev.kelvin.api.etcd.stream.SnapshotCall;
 import dev.kelvin.api.etcd.wire.Call;
@@ -8,11 +10,16 @@ import dev.kelvin.api.etcd.wire.Callers;
 import dev.kelvin.api.etcd.wire.EventLoops;
 import dev.kelvin.api.etcd.wire.Statuses;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.login.Caller;
+import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.etcdserverpb.SnapshotRequest;
+import dev.kelvin.proto.history.NativeSnapshotRequest;
 import dev.kelvin.runtime.LocalMember;
 import dev.kelvin.runtime.Node;
+import dev.kelvin.store.Reader;
 import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.snapshot.SnapshotExport;
+import io.grpc.ForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -21,19 +28,23 @@ import jakarta.annotation.PreDestroy;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
-import java.util.function.Supplier;
+import org.jboss.logging.Logger;
 
 /**
- * The method {@code etcdserverpb.Maintenance.Snapshot}: the state of this node at one moment.
+ * The method {@code etcdserverpb.Maintenance.Snapshot}: the state of the cluster after the call
+ * began. A node without a leader serves its own state, which may be all that is left of a cluster.
  * Learners serve it, too. Each snapshot keeps files on disk that the store would otherwise delete,
  * so only {@value #AT_ONCE} can be in progress.
  */
 @Singleton
 public final class SnapshotService implements AutoCloseable {
+  private static final Logger LOG = Logger.getLogger("kelvin.api");
+
   static final int AT_ONCE = 2;
 
   /** How long a client may read nothing before its call is ended. */
@@ -90,55 +101,125 @@ public final class SnapshotService implements AutoCloseable {
 
   private ServerCall.Listener<byte[]> open(
       ServerCall<byte[], byte[]> call, Metadata headers, boolean isNative) {
+    var request = new Request(call, Callers.current(headers), isNative);
     var error = requests.admit(Call.requiresLeader(headers), true);
-    var caller = Callers.current(headers);
-    Supplier<ApiError> denial =
-        () -> requests.access().refusal(SnapshotRequest.getDefaultInstance(), caller);
-    if (error == null) {
-      error = node.cluster().member(node.memberId()).isEmpty() ? JOINING : denial.get();
+    if (error == null && node.cluster().member(node.memberId()).isEmpty()) {
+      error = JOINING;
     }
     if (error == null && node.member().filter(m -> m.replica().diskTrouble().hangs()).isPresent()) {
       error = ApiError.DISK_HANGS;
     }
-    if (error == null
-        && node.member().filter(m -> Journals.isCopy(m.reader().journal())).isPresent()) {
-      error = COPY;
+    if (error == null) {
+      request.catchUp();
+    } else {
+      request.refuse(error);
     }
-    if (error == null && !places.tryAcquire()) {
-      error = TOO_MANY;
-    }
-    if (error != null) {
-      call.close(Statuses.of(error), new Metadata());
-      return new ServerCall.Listener<>() {};
-    }
-    var opened =
-        new SnapshotCall(
-            call, eventLoops.current(), readers, () -> export(isNative), denial, isNative);
-    opened.begin(
-        timer,
-        PATIENCE,
-        () -> {
-          places.release();
-          open.remove(opened);
-        });
-    // A snapshot that has begun does not need a leader.
-    open.add(opened, false);
-    return opened;
+    return request;
   }
 
-  /** Returns null if this node stops or is no longer a member. */
-  private SnapshotExport export(boolean isNative) {
-    return node.member()
-        .map(LocalMember::reader)
-        .map(
-            reader ->
-                reader.export(
-                    isNative || !Journals.isOn(reader.journal())
-                        ? SnapshotExport.Format.NATIVE
-                        : SnapshotExport.Format.ETCD,
-                    System.currentTimeMillis(),
-                    node.version()))
-        .orElse(null);
+  /** A call. It reads its request only when this node has caught up and admitted it. */
+  private final class Request extends ForwardingServerCallListener<byte[]> {
+    private final ServerCall<byte[], byte[]> call;
+    private final Caller caller;
+    private final boolean isNative;
+    private final Executor eventLoop = eventLoops.current();
+    private final SnapshotCall opened;
+    private volatile ServerCall.Listener<byte[]> admitted = new ServerCall.Listener<>() {};
+    private volatile boolean withDigest;
+
+    Request(ServerCall<byte[], byte[]> call, Caller caller, boolean isNative) {
+      this.call = call;
+      this.caller = caller;
+      this.isNative = isNative;
+      // It finds its HTTP/2 stream only while the call is being started.
+      opened = new SnapshotCall(call, eventLoop, readers, this::export, this::denial, isNative);
+    }
+
+    void catchUp() {
+      requests.barrier(
+          new InnerExchange<>(eventLoop, caller, RangeResponse.class, _ -> {}, this::behind),
+          () -> admit(false));
+    }
+
+    private void behind(ApiError error) {
+      if (node.member().filter(m -> m.replica().status().leader() == 0).isPresent()) {
+        admit(true);
+      } else {
+        refuse(error);
+      }
+    }
+
+    private void admit(boolean leaderless) {
+      if (call.isCancelled()) {
+        return;
+      }
+      var error = denial();
+      if (error == null
+          && node.member().filter(m -> Journals.isCopy(m.reader().journal())).isPresent()) {
+        error = COPY;
+      }
+      if (error == null && !places.tryAcquire()) {
+        error = TOO_MANY;
+      }
+      if (error != null) {
+        refuse(error);
+        return;
+      }
+
+      if (leaderless) {
+        LOG.warn("a client gets a snapshot without a leader: it can lack acknowledged writes");
+        opened.markLeaderless();
+      }
+      admitted = opened;
+      // A snapshot that has begun does not need a leader.
+      open.add(opened, false);
+      opened.begin(
+          timer,
+          PATIENCE,
+          () -> {
+            places.release();
+            open.remove(opened);
+          });
+    }
+
+    void refuse(ApiError error) {
+      call.close(Statuses.of(error), new Metadata());
+    }
+
+    private ApiError denial() {
+      return requests.access().refusal(SnapshotRequest.getDefaultInstance(), caller);
+    }
+
+    @Override
+    protected ServerCall.Listener<byte[]> delegate() {
+      return admitted;
+    }
+
+    @Override
+    public void onMessage(byte[] message) {
+      try {
+        withDigest = isNative && NativeSnapshotRequest.parseFrom(message).getDigest();
+      } catch (InvalidProtocolBufferException e) {
+        // Whatever else a client sends counts as an empty request.
+      }
+    }
+
+    /** Returns null if this node stops or is no longer a member. */
+    private SnapshotExport export() {
+      return node.member()
+          .map(LocalMember::reader)
+          .map(reader -> reader.export(format(reader), System.currentTimeMillis(), node.version()))
+          .orElse(null);
+    }
+
+    private SnapshotExport.Format format(Reader reader) {
+      if (withDigest) {
+        return SnapshotExport.Format.NATIVE_WITH_DIGEST;
+      }
+      return isNative || !Journals.isOn(reader.journal())
+          ? SnapshotExport.Format.NATIVE
+          : SnapshotExport.Format.ETCD;
+    }
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.proto.history.SnapshotPart;
 import dev.kelvin.store.model.NoSpaceException;
 import dev.kelvin.store.rocks.StoreException;
+import dev.kelvin.store.snapshot.BadSnapshotFileException;
 import dev.kelvin.store.snapshot.SnapshotExport;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -45,6 +46,7 @@ public final class SnapshotCall extends ServerCall.Listener<byte[]>
   private Runnable whenClosed;
   private ScheduledFuture<?> watch;
   private volatile boolean asked;
+  private volatile boolean leaderless;
 
   // These four fields are guarded by this object's lock.
   private SnapshotExport export;
@@ -95,7 +97,12 @@ public final class SnapshotCall extends ServerCall.Listener<byte[]>
     call.request(1);
   }
 
-  /** The request is empty. Its end starts the snapshot. */
+  /** Tells the client that no leader has confirmed the snapshot. */
+  public void markLeaderless() {
+    leaderless = true;
+  }
+
+  /** The end of the request starts the snapshot. */
   @Override
   public void onHalfClose() {
     if (!asked) {
@@ -175,6 +182,9 @@ public final class SnapshotCall extends ServerCall.Listener<byte[]>
       send();
     } catch (NoSpaceException e) {
       outbox.cutOff(Statuses.of(ApiError.NO_SPACE));
+    } catch (BadSnapshotFileException e) {
+      LOG.errorf("snapshot for a client refused: %s", e.getMessage());
+      outbox.cutOff(Statuses.of(ApiError.dataLoss(e.getMessage())));
     } catch (IOException | IllegalStateException | StoreException e) {
       LOG.infof("snapshot for a client broken off: %s", e.getMessage());
       boolean damaged = e instanceof StoreException failure && failure.isDamage();
@@ -212,6 +222,7 @@ public final class SnapshotCall extends ServerCall.Listener<byte[]>
           .setRemainingBytes(export.remaining())
           .setBlob(UnsafeByteOperations.unsafeWrap(bytes))
           .setStatus(status)
+          .setLeaderless(leaderless)
           .build();
     }
     return SnapshotResponse.newBuilder()

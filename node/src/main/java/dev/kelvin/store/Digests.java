@@ -1,0 +1,112 @@
+package dev.kelvin.store;
+
+import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
+import dev.kelvin.proto.history.HistoryStatus;
+import dev.kelvin.proto.history.StateDigest;
+import dev.kelvin.store.model.RangeCursor;
+import dev.kelvin.store.model.Version;
+import dev.kelvin.store.rocks.AuthRow;
+import dev.kelvin.store.rocks.ProvenanceRow;
+import dev.kelvin.store.rocks.RowFormat;
+import dev.kelvin.store.scan.DatabaseSource;
+import dev.kelvin.store.scan.LeaseRows;
+import dev.kelvin.store.scan.RowIterator;
+import java.util.ArrayList;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Computes the digest of one state of a database. It reads the rows that serve clients, and nothing
+ * that a restore changes: no history, no members, and no time that a lease has left.
+ */
+@NullMarked
+final class Digests {
+  private static final int BATCH_KEYS = 256;
+  private static final int BATCH_BYTES = 1 << 20;
+
+  private final DatabaseSource source;
+
+  private Digests(DatabaseSource source) {
+    this.source = source;
+  }
+
+  /** Returns the status of an indexed state, with its digest and its provenance. */
+  static HistoryStatus statusOf(DatabaseSource source) {
+    var digests = new Digests(source);
+    var status = source.meta().status().toBuilder();
+    status
+        .getDigestBuilder()
+        .setKeys(digests.keys())
+        .setLeases(digests.leases())
+        .setUsers(digests.users());
+    var provenance = source.get(ProvenanceRow.KEY);
+    if (provenance != null) {
+      status.setProvenance(ProvenanceRow.decode(provenance));
+    }
+    return status.build();
+  }
+
+  private static StateDigest.Part part(long count, LogicalHash hash) {
+    return StateDigest.Part.newBuilder().setCount(count).setChecksum(hash.value()).build();
+  }
+
+  private StateDigest.Part keys() {
+    var hash = new LogicalHash();
+    long count = 0;
+    try (var scan = source.once(ByteString.EMPTY, null)) {
+      for (boolean more = scan.next(); more; ) {
+        var keys = new ArrayList<ByteString>();
+        var versions = new ArrayList<Version>();
+        long bytes = 0;
+        for (; more && keys.size() < BATCH_KEYS && bytes < BATCH_BYTES; more = scan.next()) {
+          keys.add(scan.key());
+          versions.add(scan.version());
+          bytes += scan.key().size() + source.valueSize(scan.version());
+        }
+        var values = source.withValues(versions);
+        for (int i = 0; i < keys.size(); i++, count++) {
+          hash.add(keys.get(i).toByteArray(), values.get(i));
+        }
+        endIfRetired();
+      }
+    }
+    return part(count, hash);
+  }
+
+  private StateDigest.Part leases() {
+    var hash = new LogicalHash();
+    var count = new LongAdder();
+    new LeaseRows(source)
+        .leases(
+            lease -> {
+              count.increment();
+              hash.add(Longs.toByteArray(lease.id()));
+              hash.add(Longs.toByteArray(lease.ttl()));
+            });
+    try (var rows = new RowIterator(source, RowFormat.after(RowFormat.ATTACHED), false)) {
+      var attached = rows.iterator;
+      for (attached.seek(new byte[] {RowFormat.ATTACHED}); attached.isValid(); attached.next()) {
+        hash.add(attached.key());
+        endIfRetired();
+      }
+      RowIterator.check(attached);
+    }
+    return part(count.sum(), hash);
+  }
+
+  private StateDigest.Part users() {
+    var auth = AuthRow.decode(source.get(AuthRow.KEY));
+    var hash = new LogicalHash();
+    hash.add(new byte[] {(byte) (auth.enabled() ? 1 : 0)});
+    auth.users().forEach(user -> hash.add(user.toByteArray()));
+    auth.roles().forEach(role -> hash.add(role.toByteArray()));
+    return part(auth.users().size(), hash);
+  }
+
+  private void endIfRetired() {
+    if (source.retired()) {
+      throw new RangeCursor.GoneException();
+    }
+  }
+}
