@@ -21,9 +21,18 @@ public final class AtomicFile {
     void writeTo(OutputStream out) throws IOException;
   }
 
+  /** Looks at the whole content, and throws if the file must not get its name. */
+  public interface Check {
+    void accept(Path part) throws IOException;
+  }
+
   private AtomicFile() {}
 
   public static void write(Path file, Content content) throws IOException {
+    write(file, content, _ -> {});
+  }
+
+  public static void write(Path file, Content content, Check check) throws IOException {
     var directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
     var part = Files.createTempFile(directory, "kelvin-", UNFINISHED);
     try {
@@ -31,6 +40,7 @@ public final class AtomicFile {
         content.writeTo(out);
       }
       sync(part);
+      check.accept(part);
       Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
       sync(directory);
     } finally {

@@ -1,5 +1,6 @@
 package dev.kelvin.backup;
 
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** A failure with a known reason. The message is one line for the user. */
@@ -19,8 +20,8 @@ public final class BackupException extends RuntimeException {
   }
 
   /** Throws this exception again if it has another reason. */
-  public void rethrowUnless(Reason expected) {
-    if (reason != expected) {
+  public void rethrowUnless(Reason... expected) {
+    if (!List.of(expected).contains(reason)) {
       throw this;
     }
   }

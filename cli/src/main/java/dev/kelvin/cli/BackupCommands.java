@@ -31,7 +31,10 @@ public final class BackupCommands {
               "CAs that certify the server, in PEM. Default: AWS_CA_BUNDLE, or those of Java."));
 
   private static final Option RECIPIENT =
-      Option.value("--recipient", "KEY,...", "Encrypts for these public keys of age.");
+      Option.value(
+          "--recipient",
+          "KEY,...",
+          "Encrypts for these public keys of age, or for none. Default: those that the target remembers.");
   private static final Option IDENTITY =
       Option.value("--identity", "FILE", "Secret keys of age, to read an encrypted backup.");
   private static final Option TIMELINE =
@@ -95,7 +98,12 @@ public final class BackupCommands {
 
   private static <A> Command<A> withOwnOptions(Verb verb, Command<A> command) {
     return switch (verb) {
-      case SAVE -> command.with(RECIPIENT);
+      case SAVE ->
+          command.with(
+              RECIPIENT,
+              Option.flag(
+                  "--remember",
+                  "Makes --recipient that of the target, in place of the remembered one."));
       case RUN ->
           command.with(
               Option.value("--schedule", "CRON", "@daily", "When to take snapshots."),
@@ -106,7 +114,10 @@ public final class BackupCommands {
                   "When to restore the newest backup as a test, or never."),
               Option.value(
                   "--time-zone", "ZONE", "UTC", "That of the schedules, as Europe/Berlin."),
-              Option.value("--retention", "DURATION", "7d", RETENTION),
+              Option.value(
+                  "--retention",
+                  "DURATION",
+                  RETENTION + " Default: what the target remembers, or 7d."),
               new Option(
                   List.of("--continuous"),
                   "",
@@ -120,7 +131,8 @@ public final class BackupCommands {
       case VERIFY -> command.with(TIMELINE, IDENTITY);
       case PRUNE ->
           command.with(
-              Option.value("--retention", "DURATION", RETENTION + " Required."),
+              Option.value(
+                  "--retention", "DURATION", RETENTION + " Default: what the target remembers."),
               TIMELINE,
               Option.flag("--dry-run", "Counts the objects, and deletes nothing."));
       case RESTORE ->

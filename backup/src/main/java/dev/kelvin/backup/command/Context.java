@@ -6,6 +6,7 @@ import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.backup.repository.Timeline;
 import dev.kelvin.cli.Session;
 import dev.kelvin.commandline.Given;
+import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -18,7 +19,13 @@ record Context(Options options, Session session, Output output, Repository repos
   }
 
   /** Those of the timelines that {@code --timeline} allows. */
-  List<Timeline> select(List<Timeline> all) {
+  List<Timeline> select(List<Timeline> all) throws IOException {
+    if (all.isEmpty() && !repository.isEmpty()) {
+      throw new BackupException(
+          Reason.DAMAGED,
+          repository.target().url()
+              + " has lost its snapshots, and has only their digests; bring them back, or empty the target");
+    }
     var id = options.text("--timeline");
     var selected =
         all.stream().filter(timeline -> id.map(timeline.id()::equals).orElse(true)).toList();

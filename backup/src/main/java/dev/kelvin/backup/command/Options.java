@@ -3,6 +3,7 @@ package dev.kelvin.backup.command;
 import com.google.common.base.Splitter;
 import com.google.common.net.HostAndPort;
 import dev.kelvin.backup.repository.Codec;
+import dev.kelvin.backup.repository.TargetSettings;
 import dev.kelvin.backup.storage.DirectoryTarget;
 import dev.kelvin.backup.storage.S3Settings;
 import dev.kelvin.backup.storage.S3Target;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -100,12 +102,31 @@ record Options(Given given, Map<String, String> environment) {
   }
 
   Codec codec() throws IOException {
+    return new Codec(text("--identity").map(Path::of));
+  }
+
+  /** Those of the options that a target remembers. */
+  TargetSettings settings() {
+    return new TargetSettings(
+        given.has("--recipient") ? recipients() : null,
+        given.has("--retention") ? Math.max(1, retention().toMillis()) : null);
+  }
+
+  private List<String> recipients() {
     // An empty value is an invalid key. It must not switch the encryption off.
-    var recipients =
+    var keys =
         given.values("--recipient").stream()
             .flatMap(Splitter.on(',').trimResults()::splitToStream)
             .toList();
-    return new Codec(recipients, text("--identity").map(Path::of));
+    if (keys.equals(List.of("none"))) {
+      return List.of();
+    }
+    if (!keys.stream().allMatch(Codec::isPublicKey)) {
+      // The text is not repeated, because it could be a secret key.
+      throw new UsageException(
+          "--recipient: must be a public key from age-keygen, which begins with age1, or else none");
+    }
+    return keys;
   }
 
   Path workParent() {
@@ -117,7 +138,7 @@ record Options(Given given, Map<String, String> environment) {
     return parent;
   }
 
-  Duration retention() {
+  private Duration retention() {
     var text = given.text("--retention");
     if (text.matches("[1-9]\\d{0,4}d")) {
       return Duration.ofDays(Long.parseLong(text.substring(0, text.length() - 1)));
@@ -135,7 +156,7 @@ record Options(Given given, Map<String, String> environment) {
     return new Policy(
         new Schedule("--schedule", given.text("--schedule"), zone()),
         tests.map(text -> new Schedule("--test-schedule", text, zone())),
-        retention(),
+        settings(),
         given.flag("--continuous"));
   }
 

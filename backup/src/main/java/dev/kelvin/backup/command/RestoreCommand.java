@@ -1,9 +1,13 @@
 package dev.kelvin.backup.command;
 
-import dev.kelvin.backup.AtomicFile;
+import static dev.kelvin.store.model.JournalPositions.isBefore;
+
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Reason;
+import dev.kelvin.backup.repository.Losses;
+import dev.kelvin.backup.repository.Point;
 import dev.kelvin.backup.repository.Timeline;
+import dev.kelvin.backup.restore.Restore;
 import dev.kelvin.backup.restore.RestoredStore;
 import dev.kelvin.backup.restore.StoreCursor;
 import dev.kelvin.backup.restore.TimelineChoice;
@@ -17,6 +21,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -28,7 +34,12 @@ final class RestoreCommand {
   private static final String OUTPUT = "--output";
   private static final String BUMP = "--bump-revision";
 
-  record Restored(String timeline, long revision, Instant time, @Nullable Long bumpedRevision) {}
+  record Restored(
+      String timeline,
+      long revision,
+      Instant time,
+      @Nullable Long bumpedRevision,
+      @Nullable Long comparedRevision) {}
 
   private final Context context;
   private final Optional<Moment> at;
@@ -59,7 +70,7 @@ final class RestoreCommand {
       throw new UsageException(OUTPUT + ": must be a file in a writable directory, got " + file);
     }
     var all = context.repository().timelines();
-    var timeline = TimelineChoice.choose(context.select(all), at);
+    var timeline = new TimelineChoice(context.repository(), context.select(all)).choose(at);
     try (var store = restore(timeline)) {
       var point = store.point();
       var text = "Restored %s from timeline %s to %s".formatted(point, timeline.id(), file);
@@ -67,15 +78,29 @@ final class RestoreCommand {
       if (bump > 0) {
         bumped =
             bump + all.stream().mapToLong(any -> any.extent().end().revision()).max().orElseThrow();
-        store.replay().bumpTo(bumped);
+
         text += ", as revision " + bumped;
       }
-      context.session().progress("Writing " + file);
-      AtomicFile.write(file, store.replay()::save);
-      return context
-          .output()
-          .success(new Restored(timeline.id(), point.revision(), point.time(), bumped), text);
+      var others =
+          all.stream()
+              .map(Timeline::id)
+              .filter(id -> !id.equals(timeline.id()))
+              .map(HexFormat::fromHexDigitsToLong)
+              .toList();
+      context.session().progress("Writing and checking " + file);
+      store.save(file, bumped == null ? 0 : bumped, others);
+      return context.output().success(result(timeline, point, store, bumped), text);
     }
+  }
+
+  private static Restored result(
+      Timeline timeline, Point point, RestoredStore store, @Nullable Long bumped) {
+    return new Restored(
+        timeline.id(),
+        point.revision(),
+        point.time(),
+        bumped,
+        store.comparedRevision().orElse(null));
   }
 
   private int toCluster() throws IOException {
@@ -85,36 +110,65 @@ final class RestoreCommand {
           "--prefix needs --at TIME|REVISION; kelvin backup list shows what there is");
     }
     var prefixRestore = new PrefixRestore(context.given(), context.session());
-    var timeline = timelineForCluster();
-    try (var store = restore(timeline)) {
+    var all = context.select(context.repository().timelines());
+    var timeline = timelineForCluster(all);
+    try (var store = restoreOrNameOthers(timeline, all)) {
       var point = store.point();
       context.output().note("read " + point + " from timeline " + timeline.id());
       int exit =
           prefixRestore.run(
               (key, end) -> new StoreCursor(store.replay().reader(), key, end), point.revision());
-      context
-          .output()
-          .writeResultFile(new Restored(timeline.id(), point.revision(), point.time(), null));
+      context.output().writeResultFile(result(timeline, point, store, null));
       return exit;
     }
   }
 
   /** The keys of another cluster are written only on request. */
-  private Timeline timelineForCluster() throws IOException {
+  private Timeline timelineForCluster(List<Timeline> all) {
     var running = Timeline.idOf(new Cluster(context.session().client()).status().getClusterId());
     var id = context.options().text("--timeline").orElse(running);
-    return context.select(context.repository().timelines()).stream()
+    return all.stream()
         .filter(timeline -> timeline.id().equals(id))
         .findFirst()
         .orElseThrow(
             () ->
                 new BackupException(
                     Reason.NO_BACKUP,
-                    "the target has only backups of other clusters; choose one with --timeline"));
+                    "the target has only backups of other clusters; choose one with --timeline: "
+                        + TimelineChoice.describe(all)));
+  }
+
+  private RestoredStore restoreOrNameOthers(Timeline timeline, List<Timeline> all)
+      throws IOException {
+    try {
+      return restore(timeline);
+    } catch (BackupException e) {
+      e.rethrowUnless(Reason.NOT_COVERED);
+      var others =
+          all.stream()
+              .filter(other -> !other.id().equals(timeline.id()))
+              .filter(other -> other.span().beginsBy(at.orElseThrow()))
+              .toList();
+      if (others.isEmpty()) {
+        throw e;
+      }
+      throw new BackupException(
+          Reason.NOT_COVERED,
+          e.getMessage()
+              + "; for the backups of an earlier cluster, add --timeline: "
+              + TimelineChoice.describe(others));
+    }
   }
 
   private RestoredStore restore(Timeline timeline) throws IOException {
-    return RestoredStore.of(
+    if (at.isEmpty()) {
+      new Losses(timeline)
+          .lostSnapshots().stream()
+              .filter(lost -> isBefore(timeline.extent().through(), lost.mark().getPosition()))
+              .forEach(
+                  lost -> context.output().note("a later snapshot is missing, at " + lost.point()));
+    }
+    return Restore.run(
         context.repository(), timeline, at, context.session()::progress, context.output()::note);
   }
 }

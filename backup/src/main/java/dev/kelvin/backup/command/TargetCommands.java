@@ -3,19 +3,24 @@ package dev.kelvin.backup.command;
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Reason;
 import dev.kelvin.backup.repository.BackupObject;
+import dev.kelvin.backup.repository.Marks;
 import dev.kelvin.backup.repository.Point;
 import dev.kelvin.backup.repository.Retention;
 import dev.kelvin.backup.repository.SnapshotSummary;
 import dev.kelvin.backup.repository.Span;
+import dev.kelvin.backup.repository.TargetSettings;
 import dev.kelvin.backup.repository.Timeline;
 import dev.kelvin.backup.restore.Verification;
 import dev.kelvin.cli.Bytes;
+import dev.kelvin.commandline.UsageException;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The commands {@code list}, {@code verify} and {@code prune}, which need no cluster. */
 @NullMarked
@@ -29,7 +34,7 @@ final class TargetCommands {
       List<Span> gaps,
       List<SnapshotSummary> snapshots) {}
 
-  record Verified(int objects, long bytes, boolean restored) {}
+  record Verified(int objects, long bytes, boolean restored, @Nullable Long comparedRevision) {}
 
   record Pruned(int objects, long bytes) {}
 
@@ -37,7 +42,7 @@ final class TargetCommands {
 
   static int list(Context context) throws IOException {
     var all = context.repository().timelines();
-    if (all.isEmpty()) {
+    if (all.isEmpty() && context.repository().isEmpty()) {
       return context
           .output()
           .success(
@@ -87,6 +92,7 @@ final class TargetCommands {
     int objects = 0;
     long bytes = 0;
     boolean restored = true;
+    var last = new Verification(List.of(), false, Optional.empty());
     for (var timeline : context.select(context.repository().timelines())) {
       var verification =
           Verification.of(context.repository(), timeline, context.session()::progress);
@@ -94,28 +100,47 @@ final class TargetCommands {
           .gaps()
           .forEach(
               gap -> context.output().note("timeline " + timeline.id() + " has a gap from " + gap));
+      timeline.objects().stream()
+          .filter(object -> Marks.isFuture(object.extent().mark().getTimeMillis()))
+          .findFirst()
+          .ifPresent(
+              object ->
+                  context
+                      .output()
+                      .note(object.name() + " is dated in the future; check the clocks"));
       faults.addAll(verification.faults());
+      last = verification;
       objects += timeline.objects().size();
       bytes += timeline.bytes();
       restored &= verification.restored();
     }
     if (!faults.isEmpty()) {
-      var last = faults.removeLast();
+      var lastFault = faults.removeLast();
       faults.forEach(context.output()::note);
-      throw new BackupException(Reason.DAMAGED, last);
+      throw new BackupException(Reason.DAMAGED, lastFault);
     }
     return context
         .output()
         .success(
-            new Verified(objects, bytes, restored),
+            new Verified(objects, bytes, restored, last.comparedRevision().orElse(null)),
             "Verified %s. %s"
                 .formatted(
                     amount(objects, bytes),
-                    restored ? "The test restore succeeded." : "A test restore needs --identity."));
+                    restored
+                        ? "The test restore succeeded; " + last.comparison() + "."
+                        : "A test restore needs --identity."));
   }
 
   static int prune(Context context) throws IOException {
-    var retention = new Retention(context.repository(), context.options().retention());
+    var settings = context.options().settings().or(TargetSettings.read(context.repository()));
+    var period =
+        settings
+            .retention()
+            .orElseThrow(
+                () ->
+                    new UsageException(
+                        "--retention: must be given, as 7d or 36h, because the target remembers none"));
+    var retention = new Retention(context.repository(), period, settings.recipientsOrNone());
     boolean dryRun = context.given().flag("--dry-run");
     var now = Instant.now();
     var expired = new ArrayList<BackupObject>();
@@ -123,6 +148,7 @@ final class TargetCommands {
       context.session().progress("Pruning timeline " + timeline.id());
       expired.addAll(dryRun ? retention.expired(timeline, now) : retention.prune(timeline, now));
     }
+    context.repository().target().deletionWarning().ifPresent(context.output()::note);
     long bytes = expired.stream().mapToLong(BackupObject::bytes).sum();
     return context
         .output()

@@ -1,12 +1,14 @@
 package dev.kelvin.backup.command;
 
+import dev.kelvin.backup.repository.DigestObject;
 import dev.kelvin.backup.repository.SnapshotSummary;
 import dev.kelvin.backup.repository.Timeline;
+import dev.kelvin.backup.restore.TimelineChoice;
 import dev.kelvin.backup.writer.BackupWriter;
 import dev.kelvin.backup.writer.Cluster;
+import dev.kelvin.backup.writer.SnapshotSaver;
 import dev.kelvin.cli.Bytes;
 import dev.kelvin.cli.Exit;
-import dev.kelvin.commandline.UsageException;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 
@@ -17,17 +19,28 @@ final class WriteCommands {
 
   static int save(Context context) throws IOException {
     var repository = context.repository();
+    var settings = context.options().settings();
     try (var cluster = new Cluster(context.session().client())) {
       var status = cluster.status();
       // The listing also names a fault of the target better than a large upload would.
       var timeline = repository.timeline(Timeline.idOf(status.getClusterId()));
       cluster.requireNotBehind(timeline);
-      var earlier = timeline.snapshots();
-      if (!earlier.isEmpty() && earlier.getLast().encrypted() && !repository.codec().encrypts()) {
-        throw new UsageException(
-            "the backups in this target are encrypted; give --recipient, or another target");
+      settings.applyTo(repository, context.given().flag("--remember"), context.output()::note);
+      var snapshot =
+          new SnapshotSaver(repository, cluster, context.output()::note)
+              .save(timeline, DigestObject.Occasion.SINGLE, context.session()::progress)
+              .snapshot();
+      if (timeline.objects().isEmpty()) {
+        var others =
+            new TimelineChoice(repository, repository.timelines()).unrelatedTo(timeline.id());
+        if (!others.isEmpty()) {
+          context
+              .output()
+              .note(
+                  "the target also has backups of other clusters, so a restore needs --timeline: "
+                      + TimelineChoice.describe(others));
+        }
       }
-      var snapshot = cluster.saveSnapshot(repository, context.session()::progress);
       Cluster.formatAdvice(status).ifPresent(context.output()::note);
       return context
           .output()

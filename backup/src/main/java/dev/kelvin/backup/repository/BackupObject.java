@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -24,7 +23,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record BackupObject(
-    String timeline, Kind kind, Extent extent, String checksum, boolean encrypted, long bytes) {
+    String timeline, Kind kind, Extent extent, String checksum, boolean encrypted, long bytes)
+    implements StoredObject {
   private static final String VERSION = "1";
   private static final Pattern ANY_VERSION =
       Pattern.compile("([0-9a-f]{16})/[a-z]+/([^/]+)\\.v(\\d+)\\.([a-z]+)(\\.[a-z]+)?(\\.age)?");
@@ -50,22 +50,25 @@ public record BackupObject(
     }
   }
 
+  @Override
   public String name() {
-    var mark = extent.mark();
-    var positions =
-        kind == Kind.SNAPSHOT
-            ? Stream.of(mark.getPosition())
-            : Stream.of(extent.after(), extent.through(), mark.getPosition());
-    return "%s/%s/%s_%s_%s.v%s.%s%s"
+    var stretch =
+        kind == Kind.SNAPSHOT ? "" : format(extent.after()) + "_" + format(extent.through()) + "_";
+    return "%s/%s/%s_%s.v%s.%s%s"
         .formatted(
             timeline,
             kind.folder,
-            positions.map(BackupObject::format).collect(Collectors.joining("_")),
-            TIME.format(extent.end().time()),
+            stretch + format(extent.mark()),
             checksum,
             VERSION,
             kind.extension,
             encrypted ? ".age" : "");
+  }
+
+  static String format(Mark mark) {
+    return format(mark.getPosition())
+        + "_"
+        + TIME.format(Instant.ofEpochMilli(mark.getTimeMillis()));
   }
 
   private static String format(JournalPosition position) {
@@ -114,14 +117,17 @@ public record BackupObject(
 
   private static Extent extent(List<String> fields) {
     int markAt = fields.size() - 3;
-    var mark =
-        Mark.newBuilder()
-            .setPosition(position(fields.get(markAt)))
-            .setTimeMillis(TIME.parse(fields.get(markAt + 1), Instant::from).toEpochMilli())
-            .build();
+    var mark = mark(fields.get(markAt), fields.get(markAt + 1));
     return markAt == 0
         ? Extent.at(mark)
         : new Extent(position(fields.get(0)), position(fields.get(1)), mark);
+  }
+
+  static Mark mark(String position, String time) {
+    return Mark.newBuilder()
+        .setPosition(position(position))
+        .setTimeMillis(TIME.parse(time, Instant::from).toEpochMilli())
+        .build();
   }
 
   private static JournalPosition position(String text) {
@@ -134,9 +140,5 @@ public record BackupObject(
 
   public boolean hasChanges() {
     return kind == Kind.PART || kind == Kind.BUNDLE;
-  }
-
-  public BackupException damaged(String how) {
-    return new BackupException(Reason.DAMAGED, name() + " " + how);
   }
 }

@@ -27,7 +27,7 @@ public final class Bundler {
       throws IOException {
     for (var parts : groups(timeline, now.truncatedTo(ChronoUnit.HOURS))) {
       try {
-        var group = new Timeline(timeline.id(), parts);
+        var group = Timeline.of(timeline.id(), parts);
         if (!isBundled(repository, timeline, group.extent())) {
           repository.writeBundle(group);
         }

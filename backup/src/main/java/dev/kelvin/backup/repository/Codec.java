@@ -8,6 +8,7 @@ import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaWriterFactory;
 import com.github.luben.zstd.ZstdInputStream;
 import com.github.luben.zstd.ZstdOutputStream;
+import com.google.common.hash.Hashing;
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Reason;
 import dev.kelvin.commandline.UsageException;
@@ -23,32 +24,61 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Compresses with zstd, and then encrypts with age if there are recipients. */
 @NullMarked
 public final class Codec {
   private static final int BUFFER_BYTES = 64 << 10;
 
-  private final List<RecipientStanzaWriter> recipients = new ArrayList<>();
+  private static final int FINGERPRINT_DIGITS = 16;
+
   private final List<RecipientStanzaReader> identities = new ArrayList<>();
 
-  /**
-   * @throws UsageException if a key is invalid. The message does not show it: it could be secret.
-   */
-  public Codec(List<String> publicKeys, Optional<Path> identityFile) throws IOException {
-    try {
-      for (var key : publicKeys) {
-        recipients.add(X25519RecipientStanzaWriterFactory.newRecipientStanzaWriter(key));
-      }
-    } catch (GeneralSecurityException | IllegalArgumentException e) {
-      throw new UsageException(
-          "--recipient: must be a public key from age-keygen, which begins with age1");
-    }
+  /** Null until {@link #encryptFor} is called. Nothing can be written until then. */
+  private volatile @Nullable List<String> recipients;
+
+  /** Throws a {@link UsageException} if a key is invalid. The message does not show the key. */
+  public Codec(Optional<Path> identityFile) throws IOException {
     if (identityFile.isPresent()) {
       readIdentities(identityFile.get());
     }
+  }
+
+  public static boolean isPublicKey(String key) {
+    try {
+      X25519RecipientStanzaWriterFactory.newRecipientStanzaWriter(key);
+      return true;
+    } catch (GeneralSecurityException | IllegalArgumentException e) {
+      return false;
+    }
+  }
+
+  /** No keys stand for no encryption. */
+  void encryptFor(List<String> publicKeys) {
+    recipients = List.copyOf(publicKeys);
+  }
+
+  /** Those for whom this process writes. */
+  public List<String> recipients() {
+    return Objects.requireNonNull(recipients, "the recipients are not known yet");
+  }
+
+  /** Names a set of recipients in the name of an object. */
+  public static String fingerprint(List<String> publicKeys) {
+    if (publicKeys.isEmpty()) {
+      return "none";
+    }
+    var keys = publicKeys.stream().map(key -> key.toLowerCase(Locale.ROOT)).distinct().sorted();
+    return Hashing.sha256()
+        .hashString(keys.collect(Collectors.joining(",")), StandardCharsets.UTF_8)
+        .toString()
+        .substring(0, FINGERPRINT_DIGITS);
   }
 
   private void readIdentities(Path file) throws IOException {
@@ -68,21 +98,21 @@ public final class Codec {
     }
   }
 
-  public boolean encrypts() {
-    return !recipients.isEmpty();
-  }
-
   public boolean hasIdentity() {
     return !identities.isEmpty();
   }
 
-  OutputStream encode(OutputStream file) throws IOException {
+  static OutputStream encode(OutputStream file, List<String> publicKeys) throws IOException {
     try {
+      var writers = new ArrayList<RecipientStanzaWriter>();
+      for (var key : publicKeys) {
+        writers.add(X25519RecipientStanzaWriterFactory.newRecipientStanzaWriter(key));
+      }
       var out =
-          encrypts()
+          !writers.isEmpty()
               ? Channels.newOutputStream(
                   new StandardEncryptingChannelFactory()
-                      .newEncryptingChannel(Channels.newChannel(file), recipients))
+                      .newEncryptingChannel(Channels.newChannel(file), writers))
               : file;
       return new BufferedOutputStream(new ZstdOutputStream(out).setChecksum(true), BUFFER_BYTES);
     } catch (GeneralSecurityException e) {
@@ -90,7 +120,7 @@ public final class Codec {
     }
   }
 
-  void requireIdentity(BackupObject object) {
+  void requireIdentity(StoredObject object) {
     if (object.encrypted() && !hasIdentity()) {
       throw new BackupException(
           Reason.WRONG_IDENTITY,
@@ -98,7 +128,7 @@ public final class Codec {
     }
   }
 
-  InputStream decode(BackupObject object, InputStream file) throws IOException {
+  InputStream decode(StoredObject object, InputStream file) throws IOException {
     requireIdentity(object);
     try {
       var in =

@@ -6,6 +6,7 @@ import static dev.kelvin.store.model.JournalPositions.isBefore;
 import dev.kelvin.proto.history.ChangesResponse;
 import dev.kelvin.proto.history.JournalRecord;
 import dev.kelvin.proto.history.Mark;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,7 +19,15 @@ public final class Marks {
   static final Comparator<Mark> BY_POSITION =
       Comparator.comparing(Mark::getPosition, ORDER).thenComparingLong(Mark::getTimeMillis);
 
+  /** Clocks that differ by more are wrong. */
+  public static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
+
   private Marks() {}
+
+  /** Whether a time cannot have come yet, by the clock of this machine. */
+  public static boolean isFuture(long timeMillis) {
+    return timeMillis > System.currentTimeMillis() + MAX_CLOCK_SKEW.toMillis();
+  }
 
   public static Mark later(Mark one, Mark other) {
     return BY_POSITION.compare(one, other) < 0 ? other : one;

@@ -11,6 +11,7 @@ import dev.kelvin.backup.repository.BackupObject.Kind;
 import dev.kelvin.backup.storage.Target;
 import dev.kelvin.error.FileErrors;
 import dev.kelvin.proto.history.ChangesResponse;
+import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.proto.history.JournalPosition;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -52,34 +53,98 @@ public record Repository(Target target, Codec codec, WorkDirectory work) {
   /** All timelines, the one that ends last at the end. */
   public List<Timeline> timelines() throws IOException {
     return list("").stream()
-        .collect(Collectors.groupingBy(BackupObject::timeline))
+        .collect(Collectors.groupingBy(StoredObject::timeline))
         .entrySet()
         .stream()
-        .map(group -> new Timeline(group.getKey(), group.getValue()))
+        .map(group -> Timeline.of(group.getKey(), group.getValue()))
+        .filter(timeline -> !timeline.objects().isEmpty())
         .sorted(Comparator.comparing(timeline -> timeline.extent().end().time()))
         .toList();
   }
 
   /** One timeline, which can be empty. */
   public Timeline timeline(String id) throws IOException {
-    return new Timeline(id, list(id + "/"));
+    return Timeline.of(id, list(id + "/"));
   }
 
-  private List<BackupObject> list(String folder) throws IOException {
-    var objects = new ArrayList<BackupObject>();
-    target.list(folder, (name, bytes) -> BackupObject.parse(name, bytes).ifPresent(objects::add));
+  /** Whether the target has no trace of a backup. */
+  public boolean isEmpty() throws IOException {
+    return list("").isEmpty();
+  }
+
+  private List<StoredObject> list(String folder) throws IOException {
+    var objects = new ArrayList<StoredObject>();
+    target.list(
+        folder,
+        (name, bytes) -> {
+          BackupObject.parse(name, bytes).ifPresent(objects::add);
+          DigestObject.parse(name).ifPresent(objects::add);
+        });
     return objects;
   }
 
   /** Writes a snapshot or a part. */
   public BackupObject write(String timeline, Kind kind, Content content) throws IOException {
+    var recipients = codec.recipients();
     try (var file = work.file()) {
-      Extent extent;
-      try (var stored = Files.newOutputStream(file.path());
-          var out = codec.encode(stored)) {
-        extent = content.writeTo(out);
-      }
-      return upload(timeline, kind, extent, codec.encrypts(), file.path());
+      var extent = encode(file.path(), recipients, content);
+      return upload(timeline, kind, extent, !recipients.isEmpty(), file.path());
+    }
+  }
+
+  private static Extent encode(Path file, List<String> recipients, Content content)
+      throws IOException {
+    try (var stored = Files.newOutputStream(file);
+        var out = Codec.encode(stored, recipients)) {
+      return content.writeTo(out);
+    }
+  }
+
+  /**
+   * Writes what the live cluster has said of a state.
+   *
+   * @param state has no digest if its node is of an earlier release
+   * @param snapshotChecksum as in {@link DigestObject}
+   */
+  public DigestObject writeDigest(
+      HistoryStatus state, DigestObject.Occasion occasion, String snapshotChecksum)
+      throws IOException {
+    var recipients = codec.recipients();
+    try (var file = work.file()) {
+      encode(
+          file.path(),
+          recipients,
+          out -> {
+            state.writeTo(out);
+            return Extent.at(state.getNow());
+          });
+      var digest =
+          new DigestObject(
+              Timeline.idOf(state.getClusterId()),
+              state.getNow(),
+              occasion,
+              Codec.fingerprint(recipients),
+              snapshotChecksum,
+              checksum(file.path()),
+              !recipients.isEmpty());
+      target.upload(digest.name(), file.path());
+      return digest;
+    }
+  }
+
+  void writeText(String name, String text) throws IOException {
+    try (var file = work.file()) {
+      Files.writeString(file.path(), text + "\n");
+      target.upload(name, file.path());
+    }
+  }
+
+  /** Returns empty if there is no such object. */
+  Optional<String> readText(String name) throws IOException {
+    try (var file = work.file()) {
+      return target.download(name, file.path())
+          ? Optional.of(new String(Files.readAllBytes(file.path()), StandardCharsets.UTF_8))
+          : Optional.empty();
     }
   }
 
@@ -118,7 +183,7 @@ public record Repository(Target target, Codec codec, WorkDirectory work) {
   }
 
   /** Downloads an object, and returns what is wrong with it. That needs no secret key. */
-  public Optional<String> fault(BackupObject object) throws IOException {
+  public Optional<String> fault(StoredObject object) throws IOException {
     try (var file = work.file()) {
       download(object, file.path());
       verify(object, file.path());
@@ -129,22 +194,30 @@ public record Repository(Target target, Codec codec, WorkDirectory work) {
     }
   }
 
-  public void readSnapshot(BackupObject snapshot, Path decoded) throws IOException {
-    codec.requireIdentity(snapshot);
+  /** Decodes a snapshot or a digest into a file. */
+  public void read(StoredObject object, Path decoded) throws IOException {
+    codec.requireIdentity(object);
     try (var file = work.file()) {
-      download(snapshot, file.path());
-      verify(snapshot, file.path());
+      download(object, file.path());
+      verify(object, file.path());
       try (var stored = Files.newInputStream(file.path());
-          var in = codec.decode(snapshot, stored)) {
+          var in = codec.decode(object, stored)) {
         Files.copy(in, decoded, StandardCopyOption.REPLACE_EXISTING);
       }
+    }
+  }
+
+  public HistoryStatus readDigest(DigestObject digest) throws IOException {
+    try (var file = work.file()) {
+      read(digest, file.path());
+      return HistoryStatus.parseFrom(Files.readAllBytes(file.path()));
     }
   }
 
   /**
    * Reads the pages of a part or a bundle.
    *
-   * @param after parts that end by this position are skipped
+   * @param after parts that end before this position are skipped
    * @param visitor returns false to end
    */
   public void readChanges(
@@ -173,7 +246,7 @@ public record Repository(Target target, Codec codec, WorkDirectory work) {
         var part =
             BackupObject.parse(entry.getName(), 0)
                 .orElseThrow(() -> bundle.damaged("is damaged: a part has no valid name"));
-        if (isBefore(after, part.extent().through())) {
+        if (!isBefore(part.extent().through(), after)) {
           Files.copy(zip, file.path(), StandardCopyOption.REPLACE_EXISTING);
           if (!readPart(part, file.path(), visitor)) {
             return;
@@ -202,13 +275,13 @@ public record Repository(Target target, Codec codec, WorkDirectory work) {
     }
   }
 
-  private void download(BackupObject object, Path file) throws IOException {
+  private void download(StoredObject object, Path file) throws IOException {
     if (!target.download(object.name(), file)) {
       throw object.damaged("is missing");
     }
   }
 
-  private static void verify(BackupObject object, Path file) throws IOException {
+  private static void verify(StoredObject object, Path file) throws IOException {
     if (!checksum(file).equals(object.checksum())) {
       throw object.damaged("is damaged or cut: its checksum is wrong");
     }

@@ -3,7 +3,9 @@ package dev.kelvin.backup.repository;
 import static dev.kelvin.store.model.JournalPositions.ORDER;
 
 import dev.kelvin.backup.repository.BackupObject.Kind;
+import dev.kelvin.proto.history.Mark;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
@@ -16,9 +18,10 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param id the ID of the cluster, which is new after a restore or a recovery
  * @param objects in the order of their beginnings
+ * @param digests in the order of their marks
  */
 @NullMarked
-public record Timeline(String id, List<BackupObject> objects) {
+public record Timeline(String id, List<BackupObject> objects, List<DigestObject> digests) {
   private static final Comparator<BackupObject> OBJECT_ORDER =
       Comparator.comparing(
           BackupObject::extent,
@@ -34,6 +37,22 @@ public record Timeline(String id, List<BackupObject> objects) {
 
   public Timeline {
     objects = objects.stream().sorted(OBJECT_ORDER).toList();
+    digests =
+        digests.stream()
+            .sorted(Comparator.comparing(DigestObject::mark, Marks.BY_POSITION))
+            .toList();
+  }
+
+  public static Timeline of(String id, Collection<? extends StoredObject> all) {
+    return new Timeline(id, only(BackupObject.class, all), only(DigestObject.class, all));
+  }
+
+  private static <T> List<T> only(Class<T> type, Collection<?> all) {
+    return all.stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
+  public List<StoredObject> all() {
+    return Stream.<StoredObject>concat(objects.stream(), digests.stream()).toList();
   }
 
   public static String idOf(long clusterId) {
@@ -42,6 +61,40 @@ public record Timeline(String id, List<BackupObject> objects) {
 
   public List<BackupObject> snapshots() {
     return objects.stream().filter(object -> object.kind() == Kind.SNAPSHOT).toList();
+  }
+
+  public List<BackupObject> snapshots(Window window) {
+    return snapshots().stream()
+        .filter(snapshot -> window.extent().touches(snapshot.extent().after()))
+        .toList();
+  }
+
+  /** Snapshots of earlier releases have none. */
+  public Optional<DigestObject> digestOf(BackupObject snapshot) {
+    return digests.stream().filter(digest -> digest.isOf(snapshot)).findFirst();
+  }
+
+  /** Whether a snapshot is for these recipients, as far as names tell. */
+  public boolean isFor(List<String> recipients, BackupObject snapshot) {
+    return digestOf(snapshot)
+        .map(digest -> digest.recipients().equals(Codec.fingerprint(recipients)))
+        .orElse(snapshot.encrypted() == !recipients.isEmpty());
+  }
+
+  /** The mark with which a snapshot was written, whatever its name says now. */
+  public Mark markOf(BackupObject snapshot) {
+    return digestOf(snapshot).map(DigestObject::mark).orElse(snapshot.extent().mark());
+  }
+
+  public List<BackupObject> misdated() {
+    return snapshots().stream()
+        .filter(snapshot -> !markOf(snapshot).equals(snapshot.extent().mark()))
+        .toList();
+  }
+
+  public Timeline without(List<BackupObject> others) {
+    return new Timeline(
+        id, objects.stream().filter(object -> !others.contains(object)).toList(), digests);
   }
 
   public long bytes() {
@@ -60,7 +113,7 @@ public record Timeline(String id, List<BackupObject> objects) {
   }
 
   /** What continuous writers have dealt with: changes, and noted gaps. */
-  private Stream<Extent> followed() {
+  Stream<Extent> followed() {
     return objects.stream()
         .filter(object -> object.kind() != Kind.SNAPSHOT)
         .map(BackupObject::extent);
@@ -72,7 +125,7 @@ public record Timeline(String id, List<BackupObject> objects) {
   }
 
   /** Joins extents that touch. They must be in order. */
-  private static List<Extent> join(Stream<Extent> extents) {
+  static List<Extent> join(Stream<Extent> extents) {
     var joined = new ArrayList<Extent>();
     extents.forEachOrdered(
         next -> {
@@ -104,50 +157,8 @@ public record Timeline(String id, List<BackupObject> objects) {
     return windows;
   }
 
-  /** What cannot be restored, although changes before and after it were written. */
+  /** What cannot be restored, although it was written or followed. */
   public List<Span> gaps() {
-    var gaps = new ArrayList<Span>();
-    head()
-        .ifPresent(
-            followed -> {
-              var windows = windows();
-              for (int i = 0; i < windows.size(); i++) {
-                var before = windows.get(i).extent();
-                if (followed.touches(before.through())
-                    && !followed.through().equals(before.through())) {
-                  gaps.add(
-                      new Span(
-                          before.end(),
-                          i + 1 < windows.size() ? windows.get(i + 1).from() : followed.end()));
-                }
-              }
-            });
-    return gaps;
-  }
-
-  /** Describes the objects that must have been there once. */
-  public List<String> missing() {
-    var missing = new ArrayList<String>();
-    followed()
-        .findFirst()
-        .filter(
-            first ->
-                snapshots().stream()
-                    .noneMatch(snapshot -> first.touches(snapshot.extent().after())))
-        .ifPresent(
-            first ->
-                missing.add(
-                    "timeline %s: the snapshot or the changes before revision %d are missing"
-                        .formatted(id, first.after().getRevision() + 1)));
-    var unbroken = join(followed());
-    for (int i = 1; i < unbroken.size(); i++) {
-      missing.add(
-          "timeline %s: the changes between the revisions %d and %d are missing"
-              .formatted(
-                  id,
-                  unbroken.get(i - 1).through().getRevision(),
-                  unbroken.get(i).after().getRevision() + 1));
-    }
-    return missing;
+    return new Losses(this).gaps();
   }
 }

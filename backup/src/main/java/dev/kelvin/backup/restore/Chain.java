@@ -6,31 +6,49 @@ import static dev.kelvin.store.model.JournalPositions.isBefore;
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Reason;
 import dev.kelvin.backup.repository.BackupObject;
+import dev.kelvin.backup.repository.Lineages;
 import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.backup.repository.Timeline;
 import dev.kelvin.proto.history.ChangesResponse;
 import dev.kelvin.proto.history.JournalPosition;
+import dev.kelvin.proto.history.Lineage;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the changes of a timeline in order. It skips overlaps, and takes another way around an
- * object that is damaged, or that a writer has merged meanwhile.
+ * Reads the changes of a timeline in order, and makes sure that they are of one history. It takes
+ * another way around an object that is damaged, or that a writer has merged meanwhile.
  */
 @NullMarked
 final class Chain {
   private final Repository repository;
-  private final Map<BackupObject, String> faults = new HashMap<>();
+  private final Map<BackupObject, BackupException> faults = new HashMap<>();
+  private final Set<BackupObject> visited = new HashSet<>();
   private Timeline timeline;
   private JournalPosition position = JournalPosition.getDefaultInstance();
-  private boolean wanted;
+  private Lineage lineage = Lineage.getDefaultInstance();
+
+  /** Where the visitor has had enough; null while it wants more. */
+  private @Nullable JournalPosition end;
+
+  /** Thrown when two objects disagree about the past. It is not known which one is the stranger. */
+  static final class ForkException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    ForkException(String message) {
+      super(message);
+    }
+  }
 
   Chain(Repository repository, Timeline timeline) {
     this.repository = repository;
@@ -38,56 +56,84 @@ final class Chain {
   }
 
   /**
-   * Visits pages until the visitor returns false, or the chain ends.
+   * Visits pages until the visitor returns false, or the chain ends. All objects that overlap the
+   * pages are compared with them.
    *
+   * @param known the lineage at {@code after}
    * @return the end of the last page
    */
-  JournalPosition read(JournalPosition after, Predicate<ChangesResponse> visitor)
+  JournalPosition read(JournalPosition after, Lineage known, Predicate<ChangesResponse> visitor)
       throws IOException {
     position = after;
-    wanted = true;
-    for (var next = next(); wanted && next.isPresent(); next = next()) {
+    lineage = known;
+    end = null;
+    visited.clear();
+    for (var next = next(); next.isPresent(); next = next()) {
       var object = next.get();
+      visited.add(object);
       try {
         repository.readChanges(object, position, page -> visit(object, page, visitor));
-        if (wanted && continues(object)) {
+        if (end == null && isBefore(position, object.extent().through())) {
           throw object.damaged("is damaged or cut: it ends too early");
         }
       } catch (BackupException e) {
-        e.rethrowUnless(Reason.DAMAGED);
-        faults.put(object, String.valueOf(e.getMessage()));
+        e.rethrowUnless(Reason.DAMAGED, Reason.WRONG_IDENTITY);
+        faults.put(object, e);
         timeline = repository.timeline(timeline.id());
       }
     }
-    return position;
+    return end == null ? position : end;
   }
 
   private boolean visit(
       BackupObject object, ChangesResponse page, Predicate<ChangesResponse> visitor) {
+    long clusterId = page.getLineage().getClusterId();
+    if (clusterId != 0 && !Timeline.idOf(clusterId).equals(timeline.id())) {
+      throw object.damaged("is of another cluster, " + Timeline.idOf(clusterId));
+    }
     if (isBefore(position, page.getAfter())) {
       throw object.damaged("is damaged: it lacks changes");
     }
+    if (isBefore(page.getThrough(), position)) {
+      return true;
+    }
+    if (page.getAfter().getSequence() > position.getSequence()
+        || !Lineages.passesThrough(page, position)
+        || Lineages.differ(lineage, Lineages.advance(page.getLineage(), page, position))) {
+      throw new ForkException(
+          "%s and the object before it have different histories at revision %d; one is from a copy of the cluster's disks"
+              .formatted(object.name(), position.getRevision()));
+    }
     if (isBefore(position, page.getThrough())) {
-      wanted = visitor.test(page);
+      if (end == null && !visitor.test(page)) {
+        end = page.getThrough();
+      }
+      lineage = Lineages.advance(lineage, page, page.getThrough());
       position = page.getThrough();
     }
-    return wanted;
+    // One that overlaps can only be compared where this object ends.
+    return end == null || timeline.objects().stream().anyMatch(this::isWanted);
   }
 
+  /** The nearest end comes first, so that each other object can be compared there. */
   private Optional<BackupObject> next() {
     return timeline.objects().stream()
-        .filter(object -> continues(object) && !faults.containsKey(object))
-        .max(Comparator.comparing(object -> object.extent().through(), ORDER));
+        .filter(object -> object.extent().touches(position) && isWanted(object))
+        .min(Comparator.comparing(object -> object.extent().through(), ORDER));
   }
 
-  private boolean continues(BackupObject object) {
+  private boolean isWanted(BackupObject object) {
+    var extent = object.extent();
     return object.hasChanges()
-        && object.extent().touches(position)
-        && !object.extent().through().equals(position);
+        && !isBefore(extent.through(), position)
+        && isBefore(extent.after(), end == null ? extent.through() : end)
+        && !extent.after().equals(extent.through())
+        && !visited.contains(object)
+        && !faults.containsKey(object);
   }
 
   /** What is wrong with the objects that were read, and that are still in the target. */
-  List<String> faults() {
+  List<BackupException> faults() {
     return timeline.objects().stream().map(faults::get).filter(Objects::nonNull).toList();
   }
 }

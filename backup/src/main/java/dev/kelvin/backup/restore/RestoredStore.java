@@ -2,155 +2,229 @@ package dev.kelvin.backup.restore;
 
 import static dev.kelvin.store.model.JournalPositions.isBefore;
 
+import dev.kelvin.backup.AtomicFile;
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Reason;
 import dev.kelvin.backup.WorkDirectory;
 import dev.kelvin.backup.repository.BackupObject;
+import dev.kelvin.backup.repository.DigestObject;
+import dev.kelvin.backup.repository.Lineages;
 import dev.kelvin.backup.repository.Marks;
 import dev.kelvin.backup.repository.Point;
 import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.backup.repository.Timeline;
-import dev.kelvin.cli.Bytes;
-import dev.kelvin.cli.Moment;
 import dev.kelvin.error.FileErrors;
+import dev.kelvin.proto.history.ChangesResponse;
+import dev.kelvin.proto.history.HistoryStatus;
+import dev.kelvin.proto.history.Lineage;
 import dev.kelvin.proto.history.Mark;
 import dev.kelvin.store.SnapshotReplay;
 import dev.kelvin.store.snapshot.BadSnapshotFileException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** A past state of a cluster, in a temporary store. */
+/** A past state of a cluster, in a temporary store. {@link Restore} makes it. */
 @NullMarked
 public final class RestoredStore implements AutoCloseable {
+  private final Repository repository;
+  private final Timeline timeline;
+  private final BackupObject snapshot;
   private final WorkDirectory.Temporary directory;
   private final SnapshotReplay replay;
+  private Goal goal;
 
   /** The first mark that includes the goal, or else the last one so far. */
   private Mark mark;
 
-  private RestoredStore(WorkDirectory.Temporary directory, SnapshotReplay replay, Mark mark) {
-    this.directory = directory;
-    this.replay = replay;
-    this.mark = mark;
-  }
+  /** What the live cluster had at a position that is still to come. */
+  private @Nullable HistoryStatus witness;
 
-  /**
-   * Restores a moment.
-   *
-   * @param at empty for the newest state
-   * @param faults gets the damages that were found, also if there was a way around them
-   */
-  public static RestoredStore of(
+  /** The digest of this store where it was equal to the live cluster. */
+  private @Nullable HistoryStatus compared;
+
+  private RestoredStore(
       Repository repository,
       Timeline timeline,
-      Optional<Moment> at,
-      Consumer<String> progress,
-      Consumer<String> faults)
-      throws IOException {
-    if (timeline.snapshots().isEmpty()) {
-      throw new BackupException(Reason.DAMAGED, "timeline " + timeline.id() + " has no snapshot");
-    }
-    var chain = new Chain(repository, timeline);
-    var goal = Goal.of(timeline, at, chain);
-    var store =
-        openNewest(
-            repository,
-            timeline.snapshots().stream().filter(goal::canBeginWith).toList(),
-            progress,
-            faults);
-    try {
-      store.advance(chain, goal, progress);
-      var reached = store.point();
-      chain.faults().forEach(faults);
-      if (isBefore(store.replay.reached(), goal.least())) {
-        throw new BackupException(
-            Reason.DAMAGED, "changes are damaged or missing: " + Goal.goodUpTo(reached));
-      }
-      return store;
-    } catch (BadSnapshotFileException e) {
-      store.close();
-      throw new BackupException(Reason.DAMAGED, FileErrors.reason(e));
-    } catch (IOException | RuntimeException e) {
-      store.close();
-      throw e;
-    }
+      BackupObject snapshot,
+      WorkDirectory.Temporary directory,
+      SnapshotReplay replay) {
+    this.repository = repository;
+    this.timeline = timeline;
+    this.snapshot = snapshot;
+    this.directory = directory;
+    this.replay = replay;
+    goal = Goal.at(snapshot.extent().through());
+    mark = timeline.markOf(snapshot);
   }
 
-  private static RestoredStore openNewest(
-      Repository repository,
-      List<BackupObject> snapshots,
-      Consumer<String> progress,
-      Consumer<String> faults)
-      throws IOException {
-    for (var snapshot : snapshots.reversed()) {
-      progress.accept(
-          "Reading the snapshot at "
-              + snapshot.extent().end()
-              + ", "
-              + Bytes.size(snapshot.bytes()));
-      try {
-        return open(repository, snapshot);
-      } catch (BadSnapshotFileException e) {
-        faults.accept(snapshot.name() + ": " + e.getMessage());
-      } catch (BackupException e) {
-        e.rethrowUnless(Reason.DAMAGED);
-        faults.accept(String.valueOf(e.getMessage()));
-      }
-    }
-    throw new BackupException(Reason.DAMAGED, "there is no intact snapshot to begin with");
-  }
-
-  private static RestoredStore open(Repository repository, BackupObject snapshot)
+  static RestoredStore open(Repository repository, Timeline timeline, BackupObject snapshot)
       throws IOException {
     var directory = repository.work().directory();
+    RestoredStore store;
     try (var file = repository.work().file()) {
-      repository.readSnapshot(snapshot, file.path());
-      return new RestoredStore(
-          directory, SnapshotReplay.open(file.path(), directory.path()), snapshot.extent().mark());
+      repository.read(snapshot, file.path());
+      var replay = SnapshotReplay.open(file.path(), directory.path());
+      store = new RestoredStore(repository, timeline, snapshot, directory, replay);
     } catch (IOException | RuntimeException e) {
       directory.close();
       throw e;
     }
-  }
-
-  private void advance(Chain chain, Goal goal, Consumer<String> progress) throws IOException {
-    if (!isBefore(replay.position(), goal.limit())) {
-      return;
+    var cluster = Timeline.idOf(store.replay.clusterId());
+    var position = store.replay.position();
+    if (!cluster.equals(timeline.id()) || !position.equals(snapshot.extent().through())) {
+      store.close();
+      throw snapshot.damaged(
+          "is not what its name says, but revision %d of the cluster %s"
+              .formatted(position.getRevision(), cluster));
     }
-    chain.read(
-        replay.position(),
-        page -> {
-          if (isBefore(page.getAfter(), goal.limit())) {
-            replay.apply(page, goal.limit());
-          }
-          for (var next : Marks.of(page)) {
-            if (!isDated(goal)) {
-              mark = Marks.later(mark, next);
-            }
-          }
-          progress.accept(
-              "Replaying: revision "
-                  + replay.reached().getRevision()
-                  + " of "
-                  + goal.limit().getRevision());
-          return isBefore(page.getThrough(), goal.limit()) || !isDated(goal);
-        });
+    return store;
   }
 
-  private boolean isDated(Goal goal) {
+  /** That of the snapshot. No page may have been applied. */
+  Lineage lineage() {
+    var lineage = Lineage.newBuilder().setMarkTimeMillis(replay.snapshotMark().getTimeMillis());
+    var store = replay.reader();
+    store.changes(
+        store.revision(),
+        0,
+        (change, _) -> {
+          lineage.setEventChecksum(Lineages.checksum(change.kv()));
+          return true;
+        });
+    return lineage.build();
+  }
+
+  /** Applies changes, and compares the store with the last digest of the cluster on the way. */
+  void advance(Chain chain, Goal end, Consumer<String> progress, Consumer<String> faults)
+      throws IOException {
+    goal = end;
+    witness = lastWitness(faults);
+    var lineage = lineage();
+    if (witness != null && witness.getNow().getPosition().equals(replay.position())) {
+      compare(witness, lineage);
+    }
+    boolean there = !isBefore(replay.position(), goal.limit());
+    chain.read(replay.position(), lineage, page -> !there && apply(page, progress));
+  }
+
+  private boolean apply(ChangesResponse page, Consumer<String> progress) {
+    var live = witness;
+    if (live != null && !isBefore(page.getThrough(), live.getNow().getPosition())) {
+      var position = live.getNow().getPosition();
+      replay.apply(page, position);
+      compare(live, Lineages.advance(page.getLineage(), page, position));
+    }
+    if (isBefore(page.getAfter(), goal.limit())) {
+      replay.apply(page, goal.limit());
+    }
+    for (var next : Marks.of(page)) {
+      if (!isDated()) {
+        mark = Marks.later(mark, next);
+      }
+    }
+    progress.accept(
+        "Replaying: revision "
+            + replay.reached().getRevision()
+            + " of "
+            + goal.limit().getRevision());
+    return isBefore(page.getThrough(), goal.limit()) || !isDated();
+  }
+
+  private boolean isDated() {
     return !isBefore(mark.getPosition(), goal.least());
+  }
+
+  private @Nullable HistoryStatus lastWitness(Consumer<String> faults) throws IOException {
+    for (var digest : timeline.digests().reversed()) {
+      if (isOnTheWay(digest)) {
+        try {
+          var status = repository.readDigest(digest);
+          if (status.hasDigest() && status.getClusterId() == replay.clusterId()) {
+            return status;
+          }
+        } catch (BackupException e) {
+          e.rethrowUnless(Reason.DAMAGED, Reason.WRONG_IDENTITY);
+          if (e.reason() == Reason.DAMAGED) {
+            faults.accept(String.valueOf(e.getMessage()));
+          }
+        }
+      }
+    }
+    return null;
+  }
+
+  /** In cluster format 1, snapshots at one position can have different leases and users. */
+  private boolean isOnTheWay(DigestObject digest) {
+    var position = digest.mark().getPosition();
+    return position.equals(replay.position())
+        ? digest.isOf(snapshot) || digest.occasion() == DigestObject.Occasion.TEST
+        : isBefore(replay.position(), position) && !isBefore(goal.limit(), position);
+  }
+
+  /** A digest of another history says nothing about this one. */
+  private void compare(HistoryStatus live, Lineage here) {
+    witness = null;
+    var there = Lineage.newBuilder().setMarkTimeMillis(live.getLastMarkTimeMillis()).build();
+    if (replay.reached().equals(live.getNow().getPosition()) && !Lineages.differ(here, there)) {
+      Comparison.require(
+          "the restore from " + snapshot.name(), replay.reader().digest(), "the cluster", live);
+      compared = live;
+    }
+  }
+
+  boolean isComplete() {
+    return !isBefore(replay.reached(), goal.least());
   }
 
   public Point point() {
     return new Point(replay.reader().revision(), Instant.ofEpochMilli(mark.getTimeMillis()));
   }
 
+  /** The revision at which keys, leases and users were found equal to those of the live cluster. */
+  public Optional<Long> comparedRevision() {
+    return Optional.ofNullable(compared).map(live -> live.getNow().getPosition().getRevision());
+  }
+
   public SnapshotReplay replay() {
     return replay;
+  }
+
+  /**
+   * Writes a snapshot file, and closes this store. The file gets its name when a cluster that is
+   * founded from it has the state of this store.
+   *
+   * @param bumpedRevision and {@code replacedIds} as for {@link SnapshotReplay#finish}
+   */
+  public void save(Path file, long bumpedRevision, List<Long> replacedIds) throws IOException {
+    var state =
+        compared != null && compared.getNow().getPosition().equals(replay.reached())
+            ? compared
+            : replay.reader().digest();
+    var expected = state.toBuilder();
+    var position = expected.getNowBuilder().getPositionBuilder();
+    position.setRevision(Math.max(position.getRevision(), bumpedRevision));
+    replay.finish(bumpedRevision, replacedIds);
+    AtomicFile.write(
+        file,
+        replay::save,
+        part -> {
+          close();
+          try (var founded = repository.work().directory()) {
+            Comparison.require(
+                "a cluster from the restored file",
+                SnapshotReplay.found(part, founded.path()),
+                "the backup",
+                expected.build());
+          } catch (BadSnapshotFileException e) {
+            throw new BackupException(Reason.DAMAGED, FileErrors.reason(e));
+          }
+        });
   }
 
   @Override

@@ -2,60 +2,118 @@ package dev.kelvin.backup.restore;
 
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Reason;
+import dev.kelvin.backup.repository.Descent;
+import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.backup.repository.Timeline;
 import dev.kelvin.cli.Moment;
+import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
-/** Finds the timeline for a restore. It does not guess between clusters. */
+/** Knows which timelines of a target belong together. It does not guess between clusters. */
 @NullMarked
 public final class TimelineChoice {
-  private TimelineChoice() {}
+  private final List<Timeline> timelines;
+  private final Map<String, Descent> descents = new HashMap<>();
+
+  /** Takes the timelines in the order of their ends. */
+  public TimelineChoice(Repository repository, List<Timeline> timelines) throws IOException {
+    this.timelines = timelines;
+    for (var timeline : timelines) {
+      Descent.read(repository, timeline.id())
+          .ifPresent(descent -> descents.put(timeline.id(), descent));
+    }
+  }
 
   /**
-   * Returns the only timeline that fits.
+   * Returns the only timeline that fits. There must be a timeline.
    *
-   * @param timelines at least one, in the order of their ends
    * @param at empty for the newest state
    */
-  public static Timeline choose(List<Timeline> timelines, Optional<Moment> at) {
-    var candidates = at.isPresent() ? covering(timelines, at.get()) : besideLast(timelines);
+  public Timeline choose(Optional<Moment> at) {
+    var candidates = at.isPresent() ? covering(at.get()) : besideLast(timelines);
     if (candidates.size() > 1) {
       throw new BackupException(
           Reason.AMBIGUOUS_TIMELINE,
           "several clusters have such a backup; choose one with --timeline: "
-              + candidates.stream()
-                  .map(timeline -> timeline.id() + " (" + timeline.span() + ")")
-                  .collect(Collectors.joining(", ")));
+              + describe(candidates));
     }
     return candidates.getFirst();
   }
 
+  public static String describe(List<Timeline> timelines) {
+    return timelines.stream()
+        .map(timeline -> timeline.id() + " (" + timeline.span() + ")")
+        .collect(Collectors.joining(", "));
+  }
+
   /** If none covers the moment, returns the nearest. */
-  private static List<Timeline> covering(List<Timeline> timelines, Moment at) {
+  private List<Timeline> covering(Moment at) {
     var begun = timelines.stream().filter(timeline -> timeline.span().beginsBy(at)).toList();
     if (begun.isEmpty()) {
       return List.of(timelines.getFirst());
     }
     var covering = begun.stream().filter(timeline -> timeline.span().covers(at)).toList();
-    return covering.isEmpty() ? besideLast(begun) : covering;
+    if (covering.isEmpty()) {
+      return besideLast(begun);
+    }
+    return begun.stream()
+        .filter(other -> covering.contains(other) || areStrangers(covering.getLast(), other))
+        .toList();
   }
 
-  /**
-   * The last timeline, and those that it does not continue: they end later than it begins, or at a
-   * higher revision. So a cluster that was founded empty does not hide the lost one.
-   */
-  private static List<Timeline> besideLast(List<Timeline> timelines) {
-    var last = timelines.getLast();
-    var begin = last.span().from();
-    return timelines.stream()
+  private boolean areStrangers(Timeline one, Timeline other) {
+    return (descents.containsKey(one.id()) || descents.containsKey(other.id()))
+        && !descends(one, other)
+        && !descends(other, one);
+  }
+
+  /** The last timeline, and those that it does not continue. */
+  private List<Timeline> besideLast(List<Timeline> some) {
+    var last = some.getLast();
+    return some.stream()
         .filter(
-            timeline ->
-                timeline.id().equals(last.id())
-                    || timeline.span().to().time().isAfter(begin.time())
-                    || timeline.span().to().revision() > begin.revision())
+            other ->
+                other.id().equals(last.id()) || !descends(last, other) || !succeeds(last, other))
+        .toList();
+  }
+
+  /** Whether one timeline begins no earlier and no lower than another ends. */
+  private static boolean succeeds(Timeline timeline, Timeline other) {
+    var begin = timeline.span().from();
+    var end = other.span().to();
+    return !end.time().isAfter(begin.time()) && end.revision() <= begin.revision();
+  }
+
+  /** Among the timelines that earlier releases began, only times and revisions tell it. */
+  private boolean descends(Timeline timeline, Timeline other) {
+    var descent = descents.get(timeline.id());
+    if (descent == null) {
+      return !descents.containsKey(other.id()) && succeeds(timeline, other);
+    }
+    return descent.ancestors().contains(other.id())
+        || timelines.stream()
+            .filter(
+                any -> descent.ancestors().contains(any.id()) && !descents.containsKey(any.id()))
+            .anyMatch(ancestor -> descends(ancestor, other));
+  }
+
+  /** Whether the cluster of a timeline is known to have been founded with data. */
+  public boolean isRestored(String id) {
+    var descent = descents.get(id);
+    return descent != null && descent.restored();
+  }
+
+  /** The other timelines from which one does not descend. */
+  public List<Timeline> unrelatedTo(String id) {
+    var own = timelines.stream().filter(timeline -> timeline.id().equals(id)).findFirst();
+    return timelines.stream()
+        .filter(other -> !other.id().equals(id))
+        .filter(other -> own.filter(timeline -> descends(timeline, other)).isEmpty())
         .toList();
   }
 }

@@ -14,16 +14,34 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A target in a file system. The directory must exist: a missing one can be an unmounted volume.
  */
 @NullMarked
-public record DirectoryTarget(Path root) implements Target {
+public final class DirectoryTarget implements Target {
+  private static final String ID = "target-id";
+
+  /** Has the path at which the directory got its ID. */
+  private static final String PLACE = "target-path";
+
+  private static final Pattern NO_SPACE =
+      Pattern.compile("No space left on device|Disk quota exceeded");
+
+  private final Path root;
+
+  /** Tells the directory to which this process has written from another with the same path. */
+  private volatile @Nullable Object writtenKey;
+
+  public DirectoryTarget(Path root) {
+    this.root = root;
+  }
+
   @Override
   public String url() {
     return "file://" + root;
@@ -31,12 +49,30 @@ public record DirectoryTarget(Path root) implements Target {
 
   @Override
   public String identity() throws IOException {
-    var file = existingRoot().resolve("target-id");
+    var file = existingRoot().resolve(ID);
     if (Files.notExists(file)) {
-      AtomicFile.write(
-          file, out -> out.write(UUID.randomUUID().toString().getBytes(StandardCharsets.UTF_8)));
+      writeText(ID, UUID.randomUUID().toString());
     }
     return Files.readString(file);
+  }
+
+  @Override
+  public boolean separateFromOriginal() throws IOException {
+    var here = existingRoot().toRealPath().toString();
+    var file = root.resolve(PLACE);
+    var place = Files.exists(file) ? Files.readString(file) : "";
+    if (place.equals(here)) {
+      return false;
+    }
+    if (!place.isEmpty()) {
+      writeText(ID, UUID.randomUUID().toString());
+    }
+    writeText(PLACE, here);
+    return !place.isEmpty();
+  }
+
+  private void writeText(String name, String text) throws IOException {
+    write(name, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
   }
 
   @Override
@@ -69,15 +105,34 @@ public record DirectoryTarget(Path root) implements Target {
 
   @Override
   public void upload(String name, Path file) throws IOException {
+    write(name, out -> Files.copy(file, out));
+  }
+
+  private void write(String name, AtomicFile.Content content) throws IOException {
     var parent = existingRoot();
-    for (var folder : Objects.requireNonNull(Path.of(name).getParent())) {
-      if (Files.notExists(parent.resolve(folder))) {
-        Files.createDirectories(parent.resolve(folder));
-        AtomicFile.sync(parent);
+    var path = Path.of(name);
+    try {
+      for (int i = 0; i < path.getNameCount() - 1; i++) {
+        var folder = parent.resolve(path.getName(i));
+        if (Files.notExists(folder)) {
+          Files.createDirectories(folder);
+          AtomicFile.sync(parent);
+        }
+        parent = folder;
       }
-      parent = parent.resolve(folder);
+      AtomicFile.write(root.resolve(path), content);
+    } catch (IOException e) {
+      var noSpace = NO_SPACE.matcher(String.valueOf(e.getMessage()));
+      if (noSpace.find()) {
+        throw Target.full(url(), noSpace.group());
+      }
+      throw e;
     }
-    AtomicFile.write(root.resolve(name), out -> Files.copy(file, out));
+    writtenKey = fileKey();
+  }
+
+  private @Nullable Object fileKey() throws IOException {
+    return Files.readAttributes(root, BasicFileAttributes.class).fileKey();
   }
 
   @Override
@@ -111,12 +166,28 @@ public record DirectoryTarget(Path root) implements Target {
     }
   }
 
-  private Path existingRoot() {
+  private Path existingRoot() throws IOException {
     if (!Files.isDirectory(root)) {
       throw new BackupException(
           Reason.BUCKET_MISSING, "there is no directory " + root + "; create or mount it");
     }
+    if (isEmpty()) {
+      var written = writtenKey;
+      if (written != null && !written.equals(fileKey())) {
+        throw new BackupException(
+            Reason.BUCKET_MISSING,
+            "the backups have left %s, as if its volume were unmounted; mount it again, or restart the writer to begin anew"
+                .formatted(root));
+      }
+      Mounts.OF_SYSTEM.requireMounted(root.toRealPath());
+    }
     return root;
+  }
+
+  private boolean isEmpty() throws IOException {
+    try (var entries = Files.newDirectoryStream(root)) {
+      return !entries.iterator().hasNext();
+    }
   }
 
   @Override

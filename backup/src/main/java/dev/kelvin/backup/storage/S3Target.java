@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
@@ -28,6 +29,7 @@ import software.amazon.awssdk.utils.Md5Utils;
 public final class S3Target implements Target {
   private static final long PART_BYTES = 16 << 20;
   private static final int MAX_PARTS = 10_000;
+  private static final int INSUFFICIENT_STORAGE = 507;
 
   /** Sockets have no time limit for writing. */
   private static final AwsRequestOverrideConfiguration UPLOAD_LIMIT =
@@ -39,6 +41,7 @@ public final class S3Target implements Target {
   private final String bucket;
   private final String prefix;
   private final String server;
+  private volatile boolean keepsVersions;
 
   /**
    * @param prefix a folder
@@ -155,12 +158,22 @@ public final class S3Target implements Target {
   @Override
   public void delete(String name) {
     try {
-      s3.deleteObject(r -> r.bucket(bucket).key(prefix + name));
+      var response = s3.deleteObject(r -> r.bucket(bucket).key(prefix + name));
+      keepsVersions = Boolean.TRUE.equals(response.deleteMarker());
     } catch (NoSuchKeyException e) {
       // Another writer was first. Only some providers report that.
     } catch (SdkException e) {
       throw explain("delete from", e);
     }
+  }
+
+  @Override
+  public Optional<String> deletionWarning() {
+    return keepsVersions
+        ? Optional.of(
+            "the bucket %s keeps versions, so deleted objects take space until a lifecycle rule with NoncurrentVersionExpiration removes them"
+                .formatted(bucket))
+        : Optional.empty();
   }
 
   @Override
@@ -195,6 +208,9 @@ public final class S3Target implements Target {
           Reason.BUCKET_MISSING, "there is no bucket " + bucket + "; create it");
     }
     var answer = details.errorMessage() == null ? code : code + ": " + details.errorMessage();
+    if (status == INSUFFICIENT_STORAGE || code.endsWith("QuotaExceeded")) {
+      return Target.full(url(), answer);
+    }
     if (status == 401
         || status == 403
         || code.equals("ExpiredToken")

@@ -1,8 +1,11 @@
 package dev.kelvin.backup.storage;
 
+import dev.kelvin.backup.BackupException;
+import dev.kelvin.backup.Reason;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -16,6 +19,16 @@ public interface Target extends AutoCloseable {
 
   /** Tells this target from others, also from those with the same URL elsewhere. */
   String identity() throws IOException;
+
+  /** Gives a copy of another target an identity of its own. Returns whether this was one. */
+  default boolean separateFromOriginal() throws IOException {
+    return false;
+  }
+
+  /** Returns what the deletions so far have shown, if they freed no space. */
+  default Optional<String> deletionWarning() {
+    return Optional.empty();
+  }
 
   /** Visits the name and the size in bytes of all objects below a folder, in any order. */
   void list(String folder, BiConsumer<String, Long> visitor) throws IOException;
@@ -33,4 +46,10 @@ public interface Target extends AutoCloseable {
 
   @Override
   void close();
+
+  static BackupException full(String url, String answer) {
+    return new BackupException(
+        Reason.TARGET_FULL,
+        "%s is full (%s); give it more space, or shorten the retention".formatted(url, answer));
+  }
 }

@@ -25,6 +25,7 @@ public final class BackupWriter {
   private final Repository repository;
   private final Policy policy;
   private final Supplier<Client> clients;
+  private final Hold hold = new Hold();
   private final WriterState state;
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final CountDownLatch stopped = new CountDownLatch(1);
@@ -38,7 +39,7 @@ public final class BackupWriter {
     this.repository = repository;
     this.policy = policy;
     this.clients = clients;
-    state = new WriterState(policy.snapshots(), log);
+    state = new WriterState(policy.snapshots(), hold, log);
   }
 
   public void listen(HostAndPort address) {
@@ -47,7 +48,7 @@ public final class BackupWriter {
 
   /** Returns after {@link #stop}. */
   public void run() {
-    var hold = new Hold();
+
     var renewal = new RepeatedTask(WriterState.Task.HOLD, state, clients, hold::renew);
     Thread.ofPlatform().daemon().name("hold").start(() -> repeat(HOLD_INTERVAL, List.of(renewal)));
 
@@ -55,11 +56,11 @@ public final class BackupWriter {
     var jobs =
         List.of(
             onTimeline(WriterState.Task.SNAPSHOTS, upkeep::snapshotIfDue),
-            onTimeline(WriterState.Task.TEST, (_, catalog) -> upkeep.testIfDue(catalog)),
+            onTimeline(WriterState.Task.TEST, upkeep::testIfDue),
             onTimeline(WriterState.Task.UPKEEP, (_, catalog) -> upkeep.tidyIfDue(catalog)));
     Thread.ofPlatform().daemon().name("upkeep").start(() -> repeat(UPKEEP_INTERVAL, jobs));
 
-    var follower = new Follower(repository, state, hold, policy.continuous());
+    var follower = new Follower(repository, state, hold, policy);
     var changes =
         new RepeatedTask(
             WriterState.Task.CHANGES,

@@ -5,10 +5,6 @@ import static dev.kelvin.store.model.JournalPositions.isBefore;
 import com.google.protobuf.ByteString;
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Reason;
-import dev.kelvin.backup.repository.BackupObject;
-import dev.kelvin.backup.repository.BackupObject.Kind;
-import dev.kelvin.backup.repository.Extent;
-import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.backup.repository.Timeline;
 import dev.kelvin.cli.Bytes;
 import dev.kelvin.client.Client;
@@ -22,12 +18,14 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.SnapshotRequest;
 import dev.kelvin.proto.history.ChangesRequest;
 import dev.kelvin.proto.history.ChangesResponse;
+import dev.kelvin.proto.history.DigestRequest;
 import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.proto.history.HistoryStatusRequest;
 import dev.kelvin.proto.history.HoldRequest;
 import dev.kelvin.proto.history.JournalPosition;
 import dev.kelvin.proto.history.Mark;
 import dev.kelvin.proto.history.NativeSnapshotRequest;
+import dev.kelvin.proto.history.RevisionAtRequest;
 import dev.kelvin.proto.history.SnapshotPart;
 import dev.kelvin.store.model.JournalPositions;
 import dev.kelvin.store.snapshot.SnapshotFile;
@@ -46,6 +44,7 @@ public final class Cluster implements AutoCloseable {
   private static final int EARLIER_RELEASE = 0;
 
   private static final int SNAPSHOT_TRIES = 5;
+
   private static final Method<SnapshotRequest, SnapshotPart> EARLIER_SNAPSHOT =
       new Method<>(Method.SNAPSHOT.path(), SnapshotPart.parser(), true, false);
 
@@ -101,12 +100,46 @@ public final class Cluster implements AutoCloseable {
    * another future.
    */
   public void requireNotBehind(Timeline timeline) {
-    var now = status().getNow().getPosition();
-    if (!timeline.objects().isEmpty() && isBefore(now, timeline.extent().through())) {
+    var status = status();
+    if (timeline.objects().isEmpty()) {
+      return;
+    }
+    var now = status.getNow().getPosition();
+    var end = timeline.extent();
+    long markMillis = status.getLastMarkTimeMillis();
+    if (isBefore(now, end.through())
+        || (now.equals(end.through()) && Continuity.isAfter(markMillis, end))) {
       throw new BackupException(
           Reason.FAILED,
           "the cluster is at revision %d, behind its backup at %s; if it was set back, give it another target"
-              .formatted(now.getRevision(), timeline.extent().end()));
+              .formatted(now.getRevision(), end.end()));
+    }
+  }
+
+  /** Returns empty if the node is of an earlier release. */
+  Optional<HistoryStatus> digest() throws IOException {
+    // Unlike a call, this has no time limit while the node reads its store.
+    try (var exchange =
+        client.open(HistoryMethods.DIGEST, DigestRequest.getDefaultInstance(), true)) {
+      return Optional.ofNullable(exchange.next());
+    } catch (ServerException e) {
+      if (e.code() == ServerException.UNIMPLEMENTED) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /** Returns the last mark by a time; empty if the cluster has none that early. */
+  Optional<Mark> markBy(long timeMillis) {
+    try {
+      var request = RevisionAtRequest.newBuilder().setTimeMillis(timeMillis).build();
+      return Optional.of(client.call(HistoryMethods.REVISION_AT, request));
+    } catch (ServerException e) {
+      if (e.code() == ApiError.COMPACTED.code()) {
+        return Optional.empty();
+      }
+      throw e;
     }
   }
 
@@ -124,23 +157,15 @@ public final class Cluster implements AutoCloseable {
     return snapshotsReceived;
   }
 
-  /** Uploads a snapshot that has all that was written before the call. */
-  public BackupObject saveSnapshot(Repository repository, Consumer<String> progress)
-      throws IOException {
-    try (var file = repository.work().file()) {
-      var state = downloadCurrent(file.path(), progress);
-      progress.accept("Compressing and uploading " + Bytes.size(Files.size(file.path())));
-      return repository.write(
-          Timeline.idOf(state.getClusterId()),
-          Kind.SNAPSHOT,
-          out -> {
-            Files.copy(file.path(), out);
-            return Extent.at(state.getNow());
-          });
-    }
-  }
+  /**
+   * A snapshot in a file.
+   *
+   * @param receivedMillis when its first bytes came, by the clock of this machine
+   */
+  record Download(HistoryStatus state, long receivedMillis) {}
 
-  private HistoryStatus downloadCurrent(Path file, Consumer<String> progress) throws IOException {
+  /** Fetches a snapshot that has all that was written before the call. */
+  Download download(Path file, Consumer<String> progress) throws IOException {
     for (int tries = 1; ; tries++) {
       try {
         return download(status(), file, progress);
@@ -153,17 +178,20 @@ public final class Cluster implements AutoCloseable {
     }
   }
 
-  /** Returns the state in the file. */
-  private HistoryStatus download(HistoryStatus least, Path file, Consumer<String> progress)
+  private Download download(HistoryStatus least, Path file, Consumer<String> progress)
       throws IOException {
     HistoryStatus state = null;
+    long receivedMillis = 0;
     try (var out = Files.newOutputStream(file);
         var exchange =
             least.getClusterFormat() == EARLIER_RELEASE
                 ? client.open(EARLIER_SNAPSHOT, SnapshotRequest.getDefaultInstance(), true)
                 : client.open(
-                    HistoryMethods.SNAPSHOT, NativeSnapshotRequest.getDefaultInstance(), true)) {
+                    HistoryMethods.SNAPSHOT,
+                    NativeSnapshotRequest.newBuilder().setDigest(true).build(),
+                    true)) {
       for (var part = next(exchange); part != null; part = next(exchange)) {
+        receivedMillis = receivedMillis == 0 ? System.currentTimeMillis() : receivedMillis;
         if (part.hasStatus()) {
           state = part.getStatus();
         }
@@ -180,7 +208,7 @@ public final class Cluster implements AutoCloseable {
     if (isBefore(state.getNow().getPosition(), least.getNow().getPosition())) {
       throw noSnapshot("is behind the leader");
     }
-    return state;
+    return new Download(state, receivedMillis);
   }
 
   private @Nullable SnapshotPart next(Exchange<?, SnapshotPart> exchange) {

@@ -1,18 +1,17 @@
 package dev.kelvin.backup.writer;
 
-import static dev.kelvin.store.model.JournalPositions.isBefore;
-
+import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Condition;
 import dev.kelvin.backup.Reason;
 import dev.kelvin.backup.repository.BackupObject.Kind;
+import dev.kelvin.backup.repository.DigestObject.Occasion;
 import dev.kelvin.backup.repository.Extent;
 import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.backup.repository.Span;
 import dev.kelvin.backup.repository.Timeline;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.error.ApiError;
-import dev.kelvin.proto.history.JournalPosition;
-import dev.kelvin.proto.history.JournalRecord;
+import dev.kelvin.proto.history.HistoryStatus;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -22,19 +21,21 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class Follower {
-  private static final long CLOCK_SKEW_MILLIS = 1_000;
 
   private final Repository repository;
   private final WriterState state;
   private final Hold hold;
-  private final boolean continuous;
+  private final Policy policy;
   private Optional<ChangeStream> stream = Optional.empty();
 
-  Follower(Repository repository, WriterState state, Hold hold, boolean continuous) {
+  /** The timeline that has its first snapshot, if the writer takes only snapshots. */
+  private String begunId = "";
+
+  Follower(Repository repository, WriterState state, Hold hold, Policy policy) {
     this.repository = repository;
     this.state = state;
     this.hold = hold;
-    this.continuous = continuous;
+    this.policy = policy;
   }
 
   /**
@@ -53,6 +54,8 @@ final class Follower {
         catchUp(cluster, current.get(), last);
       }
       stream = current;
+    } catch (ChangeStream.OtherProcessException e) {
+      step(cluster, last);
     } catch (ServerException e) {
       if (Cluster.says(e, ApiError.MIGRATING)) {
         hold.drop();
@@ -90,17 +93,37 @@ final class Follower {
   private Optional<ChangeStream> connect(Cluster cluster) throws IOException {
     var status = cluster.status();
     var id = Timeline.idOf(status.getClusterId());
-    var known = state.catalog().filter(catalog -> catalog.id().equals(id));
-    var catalog = known.orElseGet(() -> new Catalog(repository, id));
-    var advice = Cluster.formatAdvice(status).filter(_ -> continuous);
-    if (continuous && advice.isEmpty()) {
-      long clusterId = status.getClusterId();
-      return Optional.of(
-          new ChangeStream(repository, catalog, clusterId, resume(cluster, clusterId, catalog)));
+    var catalog =
+        state
+            .catalog()
+            .filter(known -> known.id().equals(id))
+            .orElseGet(() -> new Catalog(repository, id));
+    try {
+      return connect(cluster, status, catalog);
+    } catch (BackupException e) {
+      if (e.reason() == Reason.TARGET_FULL) {
+        // What has expired must go before anything can be written.
+        state.allowUpkeep(catalog);
+      }
+      throw e;
+    }
+  }
+
+  private Optional<ChangeStream> connect(Cluster cluster, HistoryStatus status, Catalog catalog)
+      throws IOException {
+    var advice = Cluster.formatAdvice(status).filter(_ -> policy.continuous());
+    if (policy.continuous() && advice.isEmpty()) {
+      var changes = resume(cluster, status, catalog, prepare(cluster, catalog));
+      state.survey(repository, catalog);
+      return Optional.of(changes);
     }
     hold.drop();
-    if (known.isEmpty() && list(cluster, catalog).snapshots().isEmpty()) {
-      saveSnapshot(cluster, catalog);
+    if (!begunId.equals(catalog.id())) {
+      if (prepare(cluster, catalog).snapshots().isEmpty()) {
+        Upkeep.saveSnapshot(cluster, repository, catalog, state, Occasion.SINGLE);
+      }
+      state.survey(repository, catalog);
+      begunId = catalog.id();
     }
     var mode =
         advice
@@ -110,20 +133,41 @@ final class Follower {
     return Optional.empty();
   }
 
-  private static Timeline list(Cluster cluster, Catalog catalog) throws IOException {
+  private Timeline prepare(Cluster cluster, Catalog catalog) throws IOException {
     var timeline = catalog.refresh();
     cluster.requireNotBehind(timeline);
+    policy.settings().applyTo(repository, true, state::logOnce);
     return timeline;
   }
 
-  /** Returns the stretch after which the cluster has all changes. */
-  private Extent resume(Cluster cluster, long clusterId, Catalog catalog) throws IOException {
-    var head = list(cluster, catalog).head();
-    var held = hold.take(cluster, clusterId, repository.target());
-    if (head.isPresent() && continues(cluster, clusterId, held, head.get())) {
-      return head.get();
+  /** Goes on after the timeline's last changes if the cluster can, and else after a snapshot. */
+  private ChangeStream resume(
+      Cluster cluster, HistoryStatus status, Catalog catalog, Timeline timeline)
+      throws IOException {
+    long clusterId = status.getClusterId();
+    var target = repository.target();
+    var head = timeline.head();
+    var held = hold.take(cluster, clusterId, target);
+    var lineage = head.flatMap(last -> Continuity.check(cluster, status, held, timeline, last));
+    // The writer of the original would move a shared hold beyond what this copy has.
+    boolean copied = target.separateFromOriginal();
+    if (lineage.isPresent()) {
+      if (copied) {
+        hold.takeAt(head.get().through(), cluster, clusterId, target);
+      }
+      return new ChangeStream(repository, catalog, head.get(), lineage.get());
     }
-    var base = saveSnapshot(cluster, catalog);
+    if (copied) {
+      hold.take(cluster, clusterId, target);
+    }
+    var saved =
+        Upkeep.saveSnapshot(
+            cluster,
+            repository,
+            catalog,
+            state,
+            head.isPresent() ? Occasion.LATER : Occasion.FIRST);
+    var base = saved.snapshot().extent();
     if (head.isPresent()) {
       var text =
           "gap from %s: the cluster no longer had these changes, or was set back"
@@ -136,47 +180,6 @@ final class Follower {
       // An empty part tells readers and later writers that changes follow this snapshot.
       catalog.add(repository.write(catalog.id(), Kind.PART, _ -> base));
     }
-    return base;
-  }
-
-  /**
-   * Whether the cluster has the changes after the head, and the same history before it. One that
-   * was set back has an old hold, and has passed the positions since then a second time, and later.
-   */
-  private static boolean continues(
-      Cluster cluster, long clusterId, JournalPosition held, Extent head) {
-    try {
-      for (var at = held; isBefore(at, head.through()); ) {
-        var page = cluster.changes(clusterId, at);
-        if (page.getThrough().equals(at)
-            || page.getRecordsList().stream().anyMatch(entry -> contradicts(entry, head))) {
-          return false;
-        }
-        at = page.getThrough();
-      }
-      cluster.changes(clusterId, head.through());
-      return true;
-    } catch (ServerException e) {
-      if (Cluster.says(e, ApiError.CHANGES_GONE)) {
-        return false;
-      }
-      throw e;
-    }
-  }
-
-  private static boolean contradicts(JournalRecord entry, Extent head) {
-    if (entry.hasEvent()) {
-      return false;
-    }
-    var end = head.through();
-    if (entry.getSequence() > end.getSequence()) {
-      return entry.getRevision() < end.getRevision();
-    }
-    return entry.getRevision() > end.getRevision()
-        || entry.getMark().getTimeMillis() > head.mark().getTimeMillis() + CLOCK_SKEW_MILLIS;
-  }
-
-  private Extent saveSnapshot(Cluster cluster, Catalog catalog) throws IOException {
-    return Upkeep.saveSnapshot(cluster, repository, catalog, state);
+    return new ChangeStream(repository, catalog, base, Continuity.lineageOf(saved.state()));
   }
 }

@@ -29,15 +29,31 @@ final class Hold {
 
   /** Begins to hold now, unless a writer with this target does so already. Returns the position. */
   JournalPosition take(Cluster cluster, long clusterId, Target target) throws IOException {
-    var digest = Hashing.sha256().hashString(target.identity(), StandardCharsets.UTF_8);
-    var request =
-        HoldRequest.newBuilder()
-            .setClusterId(clusterId)
-            .setName("backup-" + Long.toHexString(digest.asLong()))
-            .build();
+    return take(cluster, request(clusterId, target).build());
+  }
+
+  /** Begins to hold at a position that another hold still keeps. */
+  void takeAt(JournalPosition position, Cluster cluster, long clusterId, Target target)
+      throws IOException {
+    take(cluster, request(clusterId, target).setPosition(position).build());
+  }
+
+  private JournalPosition take(Cluster cluster, HoldRequest request) {
     var position = cluster.hold(request);
     wanted = Optional.of(request);
     return position;
+  }
+
+  private static HoldRequest.Builder request(long clusterId, Target target) throws IOException {
+    var digest = Hashing.sha256().hashString(target.identity(), StandardCharsets.UTF_8);
+    return HoldRequest.newBuilder()
+        .setClusterId(clusterId)
+        .setName("backup-" + Long.toHexString(digest.asLong()));
+  }
+
+  /** As the status of a node shows it; empty if there is no hold. */
+  Optional<String> name() {
+    return wanted.map(HoldRequest::getName);
   }
 
   /** Only renews the hold from now on. */

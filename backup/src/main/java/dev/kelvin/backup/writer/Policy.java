@@ -1,6 +1,6 @@
 package dev.kelvin.backup.writer;
 
-import java.time.Duration;
+import dev.kelvin.backup.repository.TargetSettings;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -8,7 +8,8 @@ import org.jspecify.annotations.NullMarked;
  * What a writer is asked to do.
  *
  * @param tests when to restore the newest backup as a test; empty for never
+ * @param settings those that were given
  */
 @NullMarked
 public record Policy(
-    Schedule snapshots, Optional<Schedule> tests, Duration retention, boolean continuous) {}
+    Schedule snapshots, Optional<Schedule> tests, TargetSettings settings, boolean continuous) {}

@@ -1,20 +1,26 @@
 package dev.kelvin.backup.writer;
 
 import com.google.common.collect.Comparators;
+import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Condition;
 import dev.kelvin.backup.Reason;
 import dev.kelvin.backup.repository.Bundler;
-import dev.kelvin.backup.repository.Extent;
+import dev.kelvin.backup.repository.DigestObject.Occasion;
+import dev.kelvin.backup.repository.Marks;
 import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.backup.repository.Retention;
+import dev.kelvin.backup.repository.TargetSettings;
 import dev.kelvin.backup.repository.Timeline;
 import dev.kelvin.backup.restore.Verification;
 import dev.kelvin.cli.Bytes;
+import dev.kelvin.client.NoEndpointException;
+import dev.kelvin.client.ServerException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -25,13 +31,18 @@ final class Upkeep {
   private static final Duration TIDY_INTERVAL = Duration.ofMinutes(10);
   private static final Duration FAILED_TEST_INTERVAL = Duration.ofHours(1);
 
+  private static final Duration DEFAULT_RETENTION = Duration.ofDays(7);
+
+  /** How long a test waits for the upload of the changes that its digest includes. */
+  private static final Duration UPLOAD_LIMIT = Duration.ofSeconds(30);
+
   private final Repository repository;
   private final WriterState state;
   private final Policy policy;
   private Instant nextTidying = Instant.MIN;
   private Instant nextTest = Instant.MIN;
 
-  /** By this machine's clock. That of the cluster dates the snapshots, and can be behind. */
+  /** That of this process. */
   private Instant lastSnapshot = Instant.EPOCH;
 
   private boolean chainDamaged;
@@ -43,10 +54,16 @@ final class Upkeep {
     this.policy = policy;
   }
 
-  static Extent saveSnapshot(
-      Cluster cluster, Repository repository, Catalog catalog, WriterState state)
+  static SnapshotSaver.Saved saveSnapshot(
+      Cluster cluster, Repository repository, Catalog catalog, WriterState state, Occasion occasion)
       throws IOException {
-    var snapshot = cluster.saveSnapshot(repository, _ -> {});
+    state.warn(WriterState.Topic.CLOCK, Optional.empty());
+    var saved =
+        new SnapshotSaver(
+                repository, cluster, text -> state.warn(WriterState.Topic.CLOCK, Optional.of(text)))
+            .save(catalog.timeline(), occasion, _ -> {});
+    var snapshot = saved.snapshot();
+    catalog.add(saved.digest());
     catalog.add(snapshot);
     state.log(
         "saved a snapshot at "
@@ -54,14 +71,19 @@ final class Upkeep {
             + ", "
             + Bytes.size(snapshot.bytes())
             + (snapshot.encrypted() ? ", encrypted" : ", not encrypted"));
-    return snapshot.extent();
+    return saved;
   }
 
   void snapshotIfDue(Cluster cluster, Catalog catalog) throws IOException {
     // The listing shows whether another writer has taken it, and whether the target is there.
-    if (isSnapshotDue(catalog.timeline()) && isSnapshotDue(catalog.refresh())) {
+    if (state.hasBegun() && isSnapshotDue(catalog.timeline()) && isSnapshotDue(catalog.refresh())) {
       cluster.requireNotBehind(catalog.timeline());
-      saveSnapshot(cluster, repository, catalog, state);
+      saveSnapshot(
+          cluster,
+          repository,
+          catalog,
+          state,
+          state.isContinuous() ? Occasion.LATER : Occasion.SINGLE);
       lastSnapshot = Instant.now();
       chainDamaged = false;
       nextTidying = Instant.MIN;
@@ -76,10 +98,18 @@ final class Upkeep {
         || !windows.getLast().extent().touches(timeline.extent().through())) {
       return true;
     }
-    var newest = timeline.snapshots().getLast();
-    var last = Comparators.max(lastSnapshot, newest.extent().end().time());
-    return newest.encrypted() != repository.codec().encrypts()
-        || policy.snapshots().next(last).isBefore(Instant.now());
+    var recipients = repository.codec().recipients();
+    if (lastSnapshot.equals(Instant.EPOCH)
+        && !timeline.isFor(recipients, timeline.snapshots().getLast())) {
+      return true;
+    }
+    var last =
+        timeline.snapshots().stream()
+            .filter(snapshot -> timeline.isFor(recipients, snapshot))
+            .map(snapshot -> snapshot.extent().end().time())
+            .filter(time -> !Marks.isFuture(time.toEpochMilli()))
+            .reduce(lastSnapshot, Comparators::max);
+    return policy.snapshots().next(last).isBefore(Instant.now());
   }
 
   void tidyIfDue(Catalog catalog) throws IOException {
@@ -90,19 +120,30 @@ final class Upkeep {
     boolean untested = policy.tests().isPresent() && nextTest.equals(Instant.MIN);
     // The old chain may be the last that can be read.
     if (!untested && !testFailed) {
-      var pruned = new Retention(repository, policy.retention()).prune(catalog.refresh(), now);
+      var settings = policy.settings().or(TargetSettings.read(repository));
+      var retention =
+          new Retention(
+              repository,
+              settings.retention().orElse(DEFAULT_RETENTION),
+              settings.recipientsOrNone());
+      var pruned = retention.prune(catalog.refresh(), now);
       if (!pruned.isEmpty()) {
         state.log("deleted " + pruned.size() + " expired objects");
       }
     }
     Bundler.merge(repository, catalog.refresh(), now, state::log);
+    state.warn(WriterState.Topic.DELETIONS, repository.target().deletionWarning());
     catalog.refresh();
+    state.survey(repository, catalog);
     nextTidying = now.plus(TIDY_INTERVAL);
   }
 
-  void testIfDue(Catalog catalog) throws IOException {
+  void testIfDue(Cluster cluster, Catalog catalog) throws IOException {
     if (policy.tests().isEmpty() || Instant.now().isBefore(nextTest)) {
       return;
+    }
+    if (state.isContinuous()) {
+      saveDigest(cluster, catalog);
     }
     var timeline = catalog.refresh();
     if (timeline.snapshots().isEmpty()) {
@@ -117,7 +158,7 @@ final class Upkeep {
     testFailed = !ok;
     var success =
         verification.restored()
-            ? "the test restored " + end
+            ? "the test restored " + end + "; " + verification.comparison()
             : "the checksums are right up to " + end + "; a test restore needs --identity";
     state.tested(
         new WriterStatus.TestResult(
@@ -125,18 +166,37 @@ final class Upkeep {
             ok,
             verification.restored(),
             end.revision(),
+            verification.comparedRevision().orElse(null),
             ok ? success : "the test restore failed: " + verification.faults().getFirst()));
     var scheduled = policy.tests().get().next(now);
     nextTest = ok ? scheduled : Comparators.min(scheduled, now.plus(FAILED_TEST_INTERVAL));
   }
 
+  /** Has the live cluster say what the test must find. Without that, an earlier digest counts. */
+  private void saveDigest(Cluster cluster, Catalog catalog) {
+    try {
+      var now = cluster.status().getNow().getPosition();
+      if (catalog.timeline().digests().stream()
+          .anyMatch(any -> any.mark().getPosition().equals(now))) {
+        return;
+      }
+      var live = cluster.digest();
+      if (live.isPresent()
+          && catalog.awaitChanges(live.get().getNow().getPosition(), UPLOAD_LIMIT)) {
+        catalog.add(repository.writeDigest(live.get(), Occasion.TEST, ""));
+      }
+    } catch (IOException | BackupException | NoEndpointException | ServerException e) {
+      state.log("the test gets no new digest: " + Condition.of(e).message());
+    }
+  }
+
   private Verification verify(Timeline timeline) throws IOException {
     try {
-      var window = timeline.windows().getLast().extent();
-      var snapshots =
-          timeline.snapshots().stream()
-              .filter(snapshot -> window.touches(snapshot.extent().after()))
-              .toList();
+      var all = timeline.snapshots(timeline.windows().getLast());
+      // A snapshot for another key says nothing about the writer's own.
+      var recipients = policy.settings().or(TargetSettings.read(repository)).recipientsOrNone();
+      var own = all.stream().filter(snapshot -> timeline.isFor(recipients, snapshot)).toList();
+      var snapshots = own.isEmpty() ? all : own;
       var newest = Verification.from(repository, timeline, snapshots.getLast());
       if (testFailed || snapshots.size() < 2 || !newest.faults().isEmpty()) {
         return newest;
@@ -148,7 +208,7 @@ final class Upkeep {
       if (failure.reason() == Reason.TARGET_UNREACHABLE) {
         throw e;
       }
-      return new Verification(List.of(failure.message()), false);
+      return new Verification(List.of(failure.message()), false, Optional.empty());
     }
   }
 }

@@ -20,6 +20,11 @@ final class WriterMetrics {
     metrics.add("gaps", "Gaps of the timeline, up to 100.", status.gaps().size());
     metrics.add("stored_bytes", "Size of the timeline in the target.", status.storedBytes());
     metrics.add("failures_total", "Failed tries of the writer.", status.failures());
+    metrics.add("warnings", "Warnings in the status.", status.warnings().size());
+    metrics.add(
+        "unrelated_timelines",
+        "Timelines in the target from which the cluster does not descend.",
+        status.unrelatedTimelines().size());
     var window = status.window();
     if (window != null) {
       metrics.addTime("window_start", "Start of the newest window.", window.from().time());

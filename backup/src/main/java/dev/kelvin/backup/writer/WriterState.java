@@ -2,16 +2,23 @@ package dev.kelvin.backup.writer;
 
 import dev.kelvin.backup.Condition;
 import dev.kelvin.backup.Reason;
+import dev.kelvin.backup.repository.Marks;
+import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.backup.repository.SnapshotSummary;
 import dev.kelvin.backup.repository.Timeline;
+import dev.kelvin.backup.restore.TimelineChoice;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +36,14 @@ final class WriterState {
     TEST
   }
 
+  /** What a warning is about. */
+  enum Topic {
+    CLOCK,
+    DELETIONS
+  }
+
   private final Schedule snapshotSchedule;
+  private final Hold hold;
   private final Consumer<String> log;
   private final Instant started = Instant.now();
   private final Map<Task, Condition> failing = new EnumMap<>(Task.class);
@@ -41,8 +55,13 @@ final class WriterState {
 
   private WriterStatus.@Nullable TestResult lastTest;
   private long failures;
+  private final Map<Topic, String> warnings = new EnumMap<>(Topic.class);
+  private final Set<String> logged = new HashSet<>();
+  private boolean restored;
+  private List<WriterStatus.OtherTimeline> unrelated = List.of();
 
-  WriterState(Schedule snapshotSchedule, Consumer<String> log) {
+  WriterState(Schedule snapshotSchedule, Hold hold, Consumer<String> log) {
+    this.hold = hold;
     this.snapshotSchedule = snapshotSchedule;
     this.log = log;
   }
@@ -66,6 +85,56 @@ final class WriterState {
 
   synchronized Optional<Catalog> catalog() {
     return catalog;
+  }
+
+  synchronized void logOnce(String text) {
+    if (logged.add(text)) {
+      log(text);
+    }
+  }
+
+  /** An empty text withdraws the warning. */
+  synchronized void warn(Topic topic, Optional<String> text) {
+    if (text.isEmpty()) {
+      warnings.remove(topic);
+    } else if (!text.get().equals(warnings.put(topic, text.get()))) {
+      log(text.get());
+    }
+  }
+
+  /** Looks at the other timelines in the target. */
+  void survey(Repository repository, Catalog own) throws IOException {
+    var timelines = new TimelineChoice(repository, repository.timelines());
+    var others = timelines.unrelatedTo(own.id());
+    if (!others.isEmpty()) {
+      logOnce(
+          "the target also has backups of clusters from which this one does not descend, so a restore needs --timeline: "
+              + others.stream().map(Timeline::id).collect(Collectors.joining(", ")));
+    }
+    synchronized (this) {
+      restored = timelines.isRestored(own.id());
+      unrelated =
+          newest(others).stream()
+              .map(
+                  other ->
+                      new WriterStatus.OtherTimeline(
+                          other.id(), other.span().from(), other.span().to()))
+              .toList();
+    }
+  }
+
+  /** Lets tests and pruning work on a timeline to which nothing can be written yet. */
+  synchronized void allowUpkeep(Catalog timeline) {
+    catalog = Optional.of(timeline);
+  }
+
+  /** Whether the writer has got past its first snapshot. */
+  synchronized boolean hasBegun() {
+    return mode.reason() != Reason.STARTING;
+  }
+
+  synchronized boolean isContinuous() {
+    return completeAt.isPresent();
   }
 
   synchronized void failed(Task task, Condition failure) {
@@ -111,8 +180,17 @@ final class WriterState {
         snapshots,
         timeline.map(Timeline::bytes).orElse(0L),
         failures,
-        snapshots.isEmpty() ? null : snapshotSchedule.next(snapshots.getLast().time()),
-        lastTest);
+        snapshots.isEmpty() ? null : nextSnapshot(snapshots.getLast().time()),
+        lastTest,
+        hold.name().orElse(null),
+        restored,
+        unrelated,
+        List.copyOf(warnings.values()));
+  }
+
+  /** A date in the future puts nothing off. */
+  private Instant nextSnapshot(Instant last) {
+    return snapshotSchedule.next(Marks.isFuture(last.toEpochMilli()) ? Instant.now() : last);
   }
 
   private Condition condition() {

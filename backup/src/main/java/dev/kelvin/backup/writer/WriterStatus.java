@@ -1,6 +1,7 @@
 package dev.kelvin.backup.writer;
 
 import dev.kelvin.backup.Reason;
+import dev.kelvin.backup.repository.Point;
 import dev.kelvin.backup.repository.SnapshotSummary;
 import dev.kelvin.backup.repository.Span;
 import java.time.Instant;
@@ -23,7 +24,20 @@ record WriterStatus(
     long storedBytes,
     long failures,
     @Nullable Instant nextSnapshot,
-    @Nullable TestResult lastTest) {
+    @Nullable TestResult lastTest,
+    @Nullable String hold,
+    boolean restored,
+    List<OtherTimeline> unrelatedTimelines,
+    List<String> warnings) {
+  /** The backups of another cluster in the same target. */
+  record OtherTimeline(String timeline, Point from, Point to) {}
+
   /** The outcome of a test restore. */
-  record TestResult(Instant time, boolean ok, boolean restored, long revision, String message) {}
+  record TestResult(
+      Instant time,
+      boolean ok,
+      boolean restored,
+      long revision,
+      @Nullable Long comparedRevision,
+      String message) {}
 }

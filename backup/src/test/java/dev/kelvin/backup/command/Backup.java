@@ -13,6 +13,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -96,6 +97,20 @@ record Backup(Path directory, List<String> target, String endpoints) {
   List<Path> files(String end) throws IOException {
     try (var files = Files.walk(directory.resolve("target"))) {
       return files.filter(file -> file.toString().endsWith(end)).sorted().toList();
+    }
+  }
+
+  /** Copies a directory into another, which may have files already. */
+  static void copy(Path from, Path to) throws IOException {
+    try (var files = Files.walk(from)) {
+      for (var file : files.toList()) {
+        var copy = to.resolve(from.relativize(file));
+        if (Files.isDirectory(file)) {
+          Files.createDirectories(copy);
+        } else {
+          Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
+        }
+      }
     }
   }
 }

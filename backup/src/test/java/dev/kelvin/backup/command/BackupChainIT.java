@@ -5,8 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
-import dev.kelvin.backup.restore.RestoredStore;
+import dev.kelvin.backup.restore.Restore;
 import dev.kelvin.backup.writer.SteppedWriter;
+import dev.kelvin.proto.history.ChangesResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,7 +128,7 @@ class BackupChainIT {
       writer.merge();
       var faults = new ArrayList<String>();
       try (var store =
-          RestoredStore.of(writer.repository(), listed, Optional.empty(), _ -> {}, faults::add)) {
+          Restore.run(writer.repository(), listed, Optional.empty(), _ -> {}, faults::add)) {
         assertEquals(last.revision(), store.point().revision());
         assertEquals(List.of(), faults);
       }
@@ -181,7 +182,14 @@ class BackupChainIT {
     try (var empty = new Nodes(directory, 1)) {
       var ofEmpty = Backup.inDirectory(directory, empty.endpoints());
       ofEmpty.fails("NoBackup", "--timeline", "restore", "--at=" + revision, "--prefix=", "--yes");
-      ofEmpty.ok("save");
+      while (empty.put("key", "value") <= revision) {
+        // A higher revision does not make it a descendant.
+      }
+      assertTrue(ofEmpty.run("save").err().contains(lost));
+      try (var writer = new SteppedWriter(directory.resolve("target"), empty.client)) {
+        assertTrue(writer.status().get("unrelatedTimelines").toString().contains(lost));
+        assertFalse(writer.status().get("restored").getAsBoolean());
+      }
       ofEmpty.restoreFails("AmbiguousTimeline", lost);
       assertEquals(
           0,
@@ -278,7 +286,10 @@ class BackupChainIT {
       assertEquals(List.of(), backup.files(".zst"));
       writer.merge();
       assertFalse(backup.ok("verify").get("restored").getAsBoolean());
+      backup.ok("save");
+      Files.delete(directory.resolve("target/settings.json"));
       backup.fails("InvalidOption", "give --recipient", "save");
+      assertEquals(List.of(), backup.files(".zst"));
       backup.restoreFails("WrongIdentity", "--identity FILE");
       backup.restoreFails("WrongIdentity", "no key", "--identity=" + directory.resolve("stranger"));
       assertEquals(last, backup.restore("--identity=" + directory.resolve("first")));
@@ -303,6 +314,14 @@ class BackupChainIT {
         assertEquals(early.keys(), restored.state().keys());
         Backup.inDirectory(directory, restored.endpoints()).ok("save");
         assertEquals(restored.state(), backup.restore());
+        assertFalse(restored.all.getFirst().output().contains("bump-revision"));
+        try (var next = new SteppedWriter(directory.resolve("target"), restored.client)) {
+          assertEquals("[]", next.status().get("unrelatedTimelines").toString());
+          assertTrue(next.status().get("restored").getAsBoolean());
+        }
+        Backup.inDirectory(directory, restored.endpoints())
+            .fails(
+                "NotCovered", "add --timeline", "restore", "--at=" + last.revision(), "--prefix=");
       }
       assertEquals(last, backup.restore("--at=" + last.revision()));
 
@@ -311,6 +330,116 @@ class BackupChainIT {
       assertEquals(
           last.revision() + 1001,
           backup.restore("--timeline=" + first, "--bump-revision=1").revision());
+    }
+  }
+
+  @Test
+  void theFirstChangesAfterTheOnlySnapshotAreMissed() throws IOException {
+    try (var writer = writer()) {
+      writeParts(writer, 1);
+      backup.ok("save");
+      backup.ok("prune", "--retention=1ms");
+      writeParts(writer, 1);
+      var lost = backup.files(".pb.zst");
+      var time = nodes.awaitMark();
+      writeParts(writer, 1);
+
+      for (var part : lost) {
+        Files.delete(part);
+      }
+
+      backup.restoreFails("NotCovered", "good up to", "--at=" + time);
+      assertTrue(backup.run("list").out().contains("GAP"));
+    }
+  }
+
+  @Test
+  void aMissingSnapshotAmongSnapshotsIsAGap() throws IOException {
+    var times = new ArrayList<Instant>();
+    var states = new ArrayList<State>();
+    for (int i = 0; i < 3; i++) {
+      nodes.put("key", "snapshot " + i);
+      backup.ok("save");
+      times.add(Instant.now());
+      states.add(nodes.state());
+    }
+    Files.delete(backup.files(".db.zst").get(1));
+
+    assertEquals(states.get(0), backup.restore("--at=" + times.get(0)));
+    backup.restoreFails("NotCovered", "it goes on at", "--at=" + times.get(1));
+    backup.fails("Damaged", "is missing", "verify");
+    assertTrue(backup.run("list").out().contains("GAP"));
+  }
+
+  @Test
+  void changesThatDifferFromTheClusterFailTheTestAndTheRestore() throws IOException {
+    try (var writer = writer()) {
+      long revision = writeParts(writer, 3).revision();
+      nodes.awaitMark();
+      writer.upload();
+      var test = writer.test().getAsJsonObject("lastTest");
+      assertEquals(revision, test.get("comparedRevision").getAsLong());
+
+      var repository = writer.repository();
+      var part =
+          repository.timelines().getLast().objects().stream()
+              .filter(object -> object.extent().through().getRevision() == revision - 1)
+              .findFirst()
+              .orElseThrow();
+      var pages = new ArrayList<ChangesResponse.Builder>();
+      repository.readChanges(part, part.extent().after(), page -> pages.add(page.toBuilder()));
+      for (var entry : pages.getLast().getRecordsBuilderList()) {
+        if (entry.hasEvent()) {
+          entry.getEventBuilder().setLease(7);
+        }
+      }
+      repository.target().delete(part.name());
+      repository.write(
+          part.timeline(),
+          part.kind(),
+          out -> {
+            pages.getLast().build().writeDelimitedTo(out);
+            return part.extent();
+          });
+      // Without its lineage, nothing but the digest can tell the change.
+      for (var next : repository.timelines().getLast().objects()) {
+        if (next.hasChanges() && next.extent().after().equals(part.extent().through())) {
+          pages.clear();
+          repository.readChanges(next, next.extent().after(), page -> pages.add(page.toBuilder()));
+          repository.target().delete(next.name());
+          repository.write(
+              next.timeline(),
+              next.kind(),
+              out -> {
+                pages.getLast().clearLineage().build().writeDelimitedTo(out);
+                return next.extent();
+              });
+        }
+      }
+
+      var text = "differs from the cluster at revision " + revision + ": it has other keys";
+      backup.fails("Damaged", text, "verify");
+      backup.restoreFails("Damaged", text);
+      assertEquals("TestRestoreFailed", writer.test().get("reason").getAsString());
+    }
+  }
+
+  @Test
+  void aSnapshotForAnotherKeyCostsNoBackup() throws Exception {
+    var team = "--identity=" + directory.resolve("team");
+    try (var writer = writer(newIdentity("team"))) {
+      writeParts(writer, 2);
+      var other = "--recipient=" + newIdentity("other");
+      assertTrue(backup.run("save", other).err().contains("--remember"));
+      var last = writeParts(writer, 2);
+
+      assertEquals(0, backup.ok("prune", "--retention=1ms").get("objects").getAsInt());
+      assertEquals(last, backup.restore(team));
+
+      backup.ok("save", other, "--remember");
+      backup.ok("prune", "--retention=1ms");
+      assertEquals(1, backup.files(".db.zst.age").size());
+      backup.restoreFails("WrongIdentity", "no key", team);
     }
   }
 

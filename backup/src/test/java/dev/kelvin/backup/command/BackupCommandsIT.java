@@ -2,6 +2,7 @@ package dev.kelvin.backup.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
@@ -16,6 +17,7 @@ import dev.kelvin.client.Method;
 import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.mvccpb.KeyValue;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -153,23 +155,19 @@ class BackupCommandsIT {
   void aClusterThatWasSetBackDoesNotContinueItsOldFuture() throws Exception {
     try (var nodes = new Nodes(directory, 1)) {
       var backup = Backup.inDirectory(directory, nodes.endpoints());
-      var node = nodes.all.getFirst();
-      var data = node.storeDirectory().getParent();
       var copy = directory.resolve("copy");
       try (var writer = new SteppedWriter(directory.resolve("target"), nodes.client)) {
-        node.stop();
-        assertEquals(0, run("cp", "-R", data.toString(), copy.toString()));
-        node.start().awaitReady();
+        nodes.copyDiskTo(copy);
         nodes.put("first future", "");
         nodes.awaitMark();
         writer.upload();
       }
       var beyondSkew = Instant.now().plusSeconds(1);
-      node.kill();
-      node.wipe();
-      Files.move(copy, data);
-      node.await("a later time", Duration.ofSeconds(2), () -> Instant.now().isAfter(beyondSkew));
-      node.start().awaitReady();
+      nodes.setBackTo(copy);
+      nodes
+          .all
+          .getFirst()
+          .await("a later time", Duration.ofSeconds(2), () -> Instant.now().isAfter(beyondSkew));
       backup.fails("Failed", "behind its backup", "save");
       for (int i = 0; i < 2; i++) {
         nodes.put("second future " + i, "");
@@ -178,6 +176,83 @@ class BackupCommandsIT {
       new SteppedWriter(directory.resolve("target"), nodes.client).close();
       assertEquals(nodes.state(), backup.restore());
       assertTrue(backup.run("list").out().contains("GAP"));
+    }
+  }
+
+  @Test
+  void aDiskWithoutTheHoldDoesNotContinueEither() throws Exception {
+    try (var nodes = new Nodes(directory, 1, "--max-request-bytes", "15728640")) {
+      var backup = Backup.inDirectory(directory, nodes.endpoints());
+      nodes.copyDiskTo(directory.resolve("copy"));
+      try (var writer = new SteppedWriter(directory.resolve("target"), nodes.client)) {
+        nodes.put("first future", "");
+        nodes.awaitMark();
+        writer.upload();
+      }
+      nodes.setBackTo(directory.resolve("copy"));
+      nodes.put("second future", "x".repeat(12 << 20));
+      nodes.put("second future, too", "");
+      nodes.awaitMark();
+      try (var writer = new SteppedWriter(directory.resolve("target"), nodes.client)) {
+        nodes.put("second future", "y".repeat(12 << 20));
+        writer.upload();
+      }
+
+      assertTrue(nodes.state().equals(backup.restore()));
+      assertTrue(backup.run("list").out().contains("GAP"));
+      Files.delete(backup.files(".db.zst").getLast());
+      backup.fails("Damaged", "is missing", "verify");
+    }
+  }
+
+  @Test
+  void aCopyOfTheTargetGetsAHoldOfItsOwn() throws IOException {
+    try (var nodes = new Nodes(directory, 1);
+        var writer =
+            new SteppedWriter(Files.createDirectory(directory.resolve("target")), nodes.client)) {
+      nodes.put("key", "before the copy");
+      writer.upload();
+      var copy = Backup.inDirectory(directory.resolve("copy"), nodes.endpoints());
+      Backup.copy(directory.resolve("target"), copy.directory().resolve("target"));
+      try (var second = new SteppedWriter(copy.directory().resolve("target"), nodes.client)) {
+        nodes.put("key", "after the copy");
+        var last = nodes.state();
+        nodes.awaitMark();
+        writer.upload();
+        writer.moveHold();
+        nodes.compact(last.revision());
+        second.upload();
+
+        assertEquals(last, copy.restore());
+        assertEquals(1, copy.files(".db.zst").size());
+      }
+    }
+  }
+
+  @Test
+  void aWriterMakesRoomInAFullTargetAndTheTargetRemembersItsRetention() throws Exception {
+    var volume = Files.createDirectory(directory.resolve("target")).toString();
+    assumeTrue(
+        run("mount", "-t", "tmpfs", "-o", "size=3m", "kelvin-test", volume) == 0,
+        "cannot mount a tmpfs (run as root, or under unshare -rm)");
+    try (var nodes = new Nodes(directory, 1)) {
+      var backup = Backup.inDirectory(directory, nodes.endpoints());
+      var value = new byte[900_000];
+      new Random(1).nextBytes(value);
+      nodes.client.call(
+          Method.PUT, Nodes.putRequest("key", "").setValue(ByteString.copyFrom(value)).build());
+      for (int i = 0; i < 3; i++) {
+        backup.ok("save");
+      }
+      backup.fails("TargetFull", "shorten the retention", "save");
+
+      try (var writer = new WriterProcess(backup, "--retention=1s")) {
+        writer.awaitReason("Running");
+      }
+      assertEquals(nodes.state(), backup.restore());
+      backup.ok("prune");
+    } finally {
+      run("umount", "-l", volume);
     }
   }
 

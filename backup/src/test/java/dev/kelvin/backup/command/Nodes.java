@@ -99,6 +99,24 @@ final class Nodes implements AutoCloseable {
     return Instant.now().minusMillis(1);
   }
 
+  /** Copies the disk of the only node, which is stopped meanwhile. */
+  void copyDiskTo(Path copy) throws Exception {
+    var node = all.getFirst();
+    node.stop();
+    Backup.copy(node.storeDirectory().getParent(), copy);
+    node.start().awaitReady();
+  }
+
+  /** Starts the only node from a copy of its disk. */
+  void setBackTo(Path copy) throws Exception {
+    var node = all.getFirst();
+    var data = node.storeDirectory().getParent();
+    node.kill();
+    node.wipe();
+    Files.move(copy, data);
+    node.start().awaitReady();
+  }
+
   State state() {
     return State.of(client);
   }

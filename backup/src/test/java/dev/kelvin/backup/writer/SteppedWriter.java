@@ -1,9 +1,14 @@
 package dev.kelvin.backup.writer;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.kelvin.backup.JsonOutput;
 import dev.kelvin.backup.WorkDirectory;
 import dev.kelvin.backup.repository.Bundler;
 import dev.kelvin.backup.repository.Codec;
+import dev.kelvin.backup.repository.DigestObject;
 import dev.kelvin.backup.repository.Repository;
+import dev.kelvin.backup.repository.TargetSettings;
 import dev.kelvin.backup.storage.DirectoryTarget;
 import dev.kelvin.client.Client;
 import java.io.IOException;
@@ -14,6 +19,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** A writer to a directory that works only when it is told to, so that a test knows its parts. */
 public final class SteppedWriter implements AutoCloseable {
@@ -21,23 +27,25 @@ public final class SteppedWriter implements AutoCloseable {
   private final Cluster cluster;
   private final Hold hold = new Hold();
   private final Follower follower;
+  private final WriterState state;
+  private final Supplier<Upkeep> upkeep;
 
   /** Takes the first snapshot. */
   public SteppedWriter(Path target, Client client, String... recipients) throws IOException {
     repository =
         new Repository(
             new DirectoryTarget(target),
-            new Codec(List.of(recipients), Optional.empty()),
+            new Codec(Optional.empty()),
             new WorkDirectory(Files.createTempDirectory(target.getParent(), "work")));
     cluster = new Cluster(client);
     // All share one hold, because a cluster takes only a few.
     Files.writeString(target.resolve("target-id"), "shared");
-    follower =
-        new Follower(
-            repository,
-            new WriterState(new Schedule("", "@daily", ZoneOffset.UTC), _ -> {}),
-            hold,
-            true);
+    var daily = new Schedule("", "@daily", ZoneOffset.UTC);
+    var settings = new TargetSettings(recipients.length == 0 ? null : List.of(recipients), null);
+    var policy = new Policy(daily, Optional.of(daily), settings, true);
+    state = new WriterState(daily, hold, _ -> {});
+    follower = new Follower(repository, state, hold, policy);
+    upkeep = () -> new Upkeep(repository, state, policy);
     upload();
   }
 
@@ -47,6 +55,22 @@ public final class SteppedWriter implements AutoCloseable {
 
   public void upload() throws IOException {
     follower.step(cluster, false);
+  }
+
+  /** Takes a snapshot, as on schedule. */
+  public void snapshot() throws IOException {
+    Upkeep.saveSnapshot(
+        cluster, repository, state.catalog().orElseThrow(), state, DigestObject.Occasion.LATER);
+  }
+
+  /** Runs the scheduled test. All changes must be uploaded. Returns the writer's status. */
+  public JsonObject test() throws IOException {
+    upkeep.get().testIfDue(cluster, state.catalog().orElseThrow());
+    return status();
+  }
+
+  public JsonObject status() {
+    return JsonParser.parseString(JsonOutput.of(state.status())).getAsJsonObject();
   }
 
   /** Lets the cluster forget what this writer has uploaded. */
