@@ -10,7 +10,7 @@
   </parent>
   <artifactId>kelvin-backup</artifactId>
   <name>Kelvin backup</name>
-  <description>Writes snapshots and changes to S3 or a directory, and restores them</description>
+  <description>Writes snapshots and changes to S3 or a directory, and restores them; moves the data of a running etcd</description>
 
   <properties>
     <!-- For the tests, as in src/main/jvm/jvm.options. -->

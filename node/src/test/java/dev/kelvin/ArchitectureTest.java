@@ -37,7 +37,6 @@ class ArchitectureTest {
   private static final List<String> ROOMS =
       List.of(
           "app",
-          "migration",
           "api",
           "login",
           "runtime",

@@ -281,7 +281,7 @@ public final class Commands {
               ofNode("server", "Runs a node."),
               ofNode("etcd", "Runs a node with etcd's flags."),
               ofNode("etcdutl", "Checks and restores snapshots with etcdutl's flags."),
-              ofNode("migrate", "Moves the data of a running etcd into a new cluster."),
+              command("migrate", "", null, MigrateCommands.SUMMARY),
               ofNode("admin", "Manages a node, or the cluster through it."),
               ofNode("inspect", "Shows what is in the data directory of a stopped node."),
               ofNode("completion", "Prints a script for command completion in bash or zsh.")),

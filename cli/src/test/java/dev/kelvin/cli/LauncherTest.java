@@ -105,9 +105,10 @@ class LauncherTest {
   }
 
   @Test
-  void onlyBackupCommandsGetTheBackupLibraries() throws Exception {
+  void onlyBackupsAndMigrationsGetTheBackupLibraries() throws Exception {
     for (var script : scripts()) {
       assertTrue(started(script, "help backup run").endsWith("BackupMain\nbackup\nrun\n--help\n"));
+      assertTrue(started(script, "help migrate").endsWith("MigrateMain\nmigrate\n--help\n"));
       assertFalse(started(script, "server").contains("kelvin-backup.jar"));
     }
   }

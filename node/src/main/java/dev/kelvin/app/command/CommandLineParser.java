@@ -4,7 +4,6 @@ import dev.kelvin.cli.Exit;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Invocation;
 import dev.kelvin.commandline.UsageException;
-import dev.kelvin.migration.MigrateCommand;
 import dev.kelvin.store.snapshot.BadSnapshotFileException;
 import java.util.Arrays;
 import java.util.List;
@@ -31,10 +30,6 @@ public final class CommandLineParser {
   private CommandLineParser() {}
 
   public static ParsedCommandLine parse(String[] args, Console console) {
-    if (args.length > 0 && MigrateCommand.PROGRAM.command(args[0]).isPresent()) {
-      return ParsedCommandLine.exit(
-          dev.kelvin.cli.Main.run(MigrateCommand.PROGRAM, args, console.environment()));
-    }
     if (!isOurs(args)) {
       return ParsedCommandLine.exit(dev.kelvin.cli.Main.run(args, console.environment()));
     }

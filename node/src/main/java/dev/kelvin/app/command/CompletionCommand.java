@@ -3,14 +3,13 @@ package dev.kelvin.app.command;
 import dev.kelvin.cli.BackupCommands;
 import dev.kelvin.cli.Commands;
 import dev.kelvin.cli.Exit;
+import dev.kelvin.cli.MigrateCommands;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Completion;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.UsageException;
-import dev.kelvin.migration.MigrateCommand;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The command {@code kelvin completion SHELL}. It prints a script that completes commands, options
@@ -36,14 +35,10 @@ final class CompletionCommand {
     if (!SHELLS.contains(shell)) {
       throw new UsageException("SHELL must be bash or zsh, got \"" + shell + "\"");
     }
+    var foreign = new ArrayList<Command<?>>(CommandLineParser.KELVIN.commands());
     // Only the build uses the command `train`.
-    var ofNode =
-        Stream.<Command<?>>concat(
-                CommandLineParser.KELVIN.commands().stream(),
-                MigrateCommand.PROGRAM.commands().stream())
-            .filter(command -> command != TrainCommand.COMMAND)
-            .toList();
-    var foreign = new ArrayList<Command<?>>(ofNode);
+    foreign.remove(TrainCommand.COMMAND);
+    foreign.add(MigrateCommands.declare(verb -> verb));
     foreign.add(BackupCommands.declare(verb -> verb));
     console.out().print(Completion.script(Commands.KELVIN, foreign));
     console.out().flush();

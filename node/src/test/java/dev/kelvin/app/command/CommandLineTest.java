@@ -701,6 +701,7 @@ class CommandLineTest {
             "--count-only",
             "--log-segment-size",
             "set-aside",
+            "--from-cacert",
             "--s3-region")) {
       assertTrue(script.contains(word), word);
     }

@@ -1,82 +1,59 @@
 package dev.kelvin.migration;
 
+import static dev.kelvin.cli.MigrateCommands.WORK_DIR;
+
 import dev.kelvin.cli.Action;
 import dev.kelvin.cli.Exit;
 import dev.kelvin.cli.FailedException;
 import dev.kelvin.cli.Json;
+import dev.kelvin.cli.Main;
+import dev.kelvin.cli.MigrateCommands;
 import dev.kelvin.cli.Session;
 import dev.kelvin.cli.SourceOptions;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
-import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
 import dev.kelvin.proto.migration.MigrationStatus;
 import dev.kelvin.store.etcd.UnusableFileException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
 
-/** Declares {@code kelvin migrate}. Each of its commands ends with the status of the migration. */
-public final class MigrateCommand {
-  private static final Option WORK_DIR =
-      Option.value(
-          "--work-dir",
-          "DIR",
-          System.getProperty("java.io.tmpdir"),
-          "Needs room for one snapshot of etcd.");
-
+/** The main class of {@code kelvin migrate}. Each command ends with the status of the migration. */
+public final class MigrateMain {
   private interface Task {
     void run(Source source, Target target) throws IOException;
   }
 
-  public static final Command<Action> PROGRAM =
-      new Command<>(
-          List.of("kelvin"),
-          List.of(),
-          List.of(),
-          List.of(),
-          List.of(
-              Command.group(
-                  "migrate",
-                  "Moves the data of a running etcd into a new cluster.",
-                  command(
-                      "follow",
-                      with((source, target) -> new Follower(source, target).run()),
-                      "Copies etcd and its further changes, with the same revisions.",
-                      "Kelvin takes no other writes until the cutover. etcd is not changed.",
-                      "Runs until the migration is over, and can be started again."),
-                  command(
-                      "status",
-                      MigrateCommand::status,
-                      "Shows how far the migration is.",
-                      "Without --from, the lag is the one that Kelvin last heard of."),
-                  command(
-                      "cutover",
-                      with((source, target) -> new Cutover(source, target).run()),
-                      "Stops the writes of etcd, compares all keys, and opens Kelvin."),
-                  command(
-                      "abandon",
-                      with((source, target) -> new Cutover(source, target).abandon()),
-                      "Gives the migration up. etcd takes writes, and this Kelvin never will."))),
-          null);
+  private MigrateMain() {}
 
-  private MigrateCommand() {}
+  public static void main(String[] args) {
+    // Other locales have other digits.
+    Locale.setDefault(Locale.ROOT);
+    var program =
+        Command.group(
+            "kelvin",
+            "Kelvin's program for migrations.",
+            MigrateCommands.declare(MigrateMain::action));
+    System.exit(Main.run(program, args, System.getenv()));
+  }
 
-  private static Command<Action> command(String name, Action action, String... help) {
-    Action reported =
-        (given, session) -> {
-          try {
-            return action.run(given, session);
-          } catch (TransientException | UnusableFileException e) {
-            throw new FailedException(Exit.FAILURE, String.valueOf(e.getMessage()));
-          }
+  private static Action action(MigrateCommands.Verb verb) {
+    Action action =
+        switch (verb) {
+          case FOLLOW -> with((source, target) -> new Follower(source, target).run());
+          case STATUS -> MigrateMain::status;
+          case CUTOVER -> with((source, target) -> new Cutover(source, target).run());
+          case ABANDON -> with((source, target) -> new Cutover(source, target).abandon());
         };
-    return Command.of(name, "", reported, help)
-        .with(SourceOptions.ALL.toArray(Option[]::new))
-        .with(WORK_DIR)
-        .with(Session.OPTIONS.toArray(Option[]::new));
+    return (given, session) -> {
+      try {
+        return action.run(given, session);
+      } catch (TransientException | UnusableFileException e) {
+        throw new FailedException(Exit.FAILURE, String.valueOf(e.getMessage()));
+      }
+    };
   }
 
   private static Action with(Task task) {
