@@ -126,7 +126,8 @@ public final class Commands {
                       "Shows the versions of a key, the newest first.",
                       "Exit code 3 if there are none.")
                   .with(
-                      Option.value("--limit", "NUMBER", "The largest number of versions to show.")),
+                      Option.value("--limit", "NUMBER", "The largest number of versions to show."),
+                      KeyArgument.ESCAPED),
               command(
                       "diff",
                       "",
@@ -136,6 +137,7 @@ public final class Commands {
                   .with(
                       AT,
                       PrefixRestore.PREFIX,
+                      KeyArgument.ESCAPED,
                       Option.value("--to", "TIME|REVISION", "The later state. Default: now."),
                       Option.flag("--keys-only", "Shows no values.")),
               command(

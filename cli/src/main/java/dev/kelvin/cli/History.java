@@ -1,6 +1,5 @@
 package dev.kelvin.cli;
 
-import com.google.protobuf.ByteString;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.HistoryMethods;
 import dev.kelvin.client.ServerException;
@@ -15,6 +14,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
 
 /** The commands {@code history}, {@code diff} and {@code undo}. */
@@ -32,7 +32,8 @@ final class History {
       throw new UsageException("KEY must not be empty");
     }
     long limit = given.number("--limit");
-    var request = VersionsRequest.newBuilder().setKey(ByteString.copyFrom(given.bytes(0)));
+    var key = KeyArgument.of(given.parameter(0), given);
+    var request = VersionsRequest.newBuilder().setKey(key.bytes());
     long shown = 0;
     VersionsResponse page;
     do {
@@ -52,7 +53,11 @@ final class History {
       session.out().flush();
       session.say("the history before revision " + page.getCompactRevision() + " is compacted");
     }
-    return shown == 0 ? Exit.NOT_FOUND : Exit.OK;
+    if (shown == 0) {
+      key.sayIfDoubtful(session);
+      return Exit.NOT_FOUND;
+    }
+    return Exit.OK;
   }
 
   static VersionsResponse page(VersionsRequest request, Client client) {
@@ -90,18 +95,28 @@ final class History {
   }
 
   static int diff(Given given, Session session) throws IOException {
-    var range = PrefixRestore.range(given);
+    var prefix = PrefixRestore.prefix(given);
+    var range = prefix.prefixRange();
     var at = moment(given, "--at");
     var to = given.has("--to") ? moment(given, "--to") : null;
     long atRevision = Revisions.at(at, session, range);
     long toRevision =
         to == null ? Revisions.current(session, range) : Revisions.at(to, session, range);
     boolean values = !given.flag("--keys-only");
+    var earlier = RevisionCursor.source(session, atRevision);
+    var later = RevisionCursor.source(session, toRevision);
+    var differs = new AtomicBoolean();
     Change.between(
-        RevisionCursor.source(session, atRevision),
-        RevisionCursor.source(session, toRevision),
+        earlier,
+        later,
         range,
-        change -> show(change, values, session));
+        change -> {
+          differs.set(true);
+          show(change, values, session);
+        });
+    if (!differs.get()) {
+      prefix.checkNoDifference(earlier, later, session);
+    }
     return Exit.OK;
   }
 
@@ -135,7 +150,8 @@ final class History {
 
   static int undo(Given given, Session session) throws IOException {
     var restore = new PrefixRestore(given, session);
-    long revision = Revisions.at(moment(given, "--at"), session, PrefixRestore.range(given));
+    long revision =
+        Revisions.at(moment(given, "--at"), session, PrefixRestore.prefix(given).prefixRange());
     return restore.run(RevisionCursor.source(session, revision), revision);
   }
 

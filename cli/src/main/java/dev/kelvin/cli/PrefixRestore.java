@@ -1,6 +1,5 @@
 package dev.kelvin.cli;
 
-import com.google.protobuf.ByteString;
 import dev.kelvin.client.Method;
 import dev.kelvin.client.NoEndpointException;
 import dev.kelvin.client.ServerException;
@@ -42,11 +41,12 @@ public final class PrefixRestore {
 
   /** The options that a command has to declare. */
   public static final List<Option> OPTIONS =
-      List.of(PREFIX, YES, DRY_RUN, PREVIEW_REVISION, DETACH, MAX_TXN_OPS);
+      List.of(PREFIX, KeyArgument.ESCAPED, YES, DRY_RUN, PREVIEW_REVISION, DETACH, MAX_TXN_OPS);
 
   private static final int LISTED_KEYS = 20;
 
   private final Session session;
+  private final KeyArgument prefix;
   private final Keys.Range range;
   private final boolean confirmed;
   private final boolean dryRun;
@@ -63,7 +63,8 @@ public final class PrefixRestore {
    */
   public PrefixRestore(Given given, Session session) {
     this.session = session;
-    range = range(given);
+    prefix = prefix(given);
+    range = prefix.prefixRange();
     confirmed = given.flag(YES.name());
     dryRun = given.flag(DRY_RUN.name());
     for (var option : List.of(PREVIEW_REVISION.name(), MAX_TXN_OPS.name())) {
@@ -76,11 +77,11 @@ public final class PrefixRestore {
     leases = new EndedLeases(session.client(), given.flag(DETACH.name()));
   }
 
-  static Keys.Range range(Given given) {
+  static KeyArgument prefix(Given given) {
     if (given.values(PREFIX.name()).size() != 1) {
       throw new UsageException("give one --prefix PREFIX; for all keys: --prefix ''");
     }
-    return Keys.Range.ofPrefix(ByteString.copyFrom(given.bytes(PREFIX.name())));
+    return KeyArgument.of(given.text(PREFIX.name()), given);
   }
 
   /**
@@ -102,6 +103,9 @@ public final class PrefixRestore {
             maxOperations,
             dryRun || session.json() ? Long.MAX_VALUE : LISTED_KEYS);
     Change.between(previewed, source, range, preview);
+    if (preview.writes() == 0) {
+      prefix.checkNoDifference(previewed, source, session);
+    }
     preview.printSummary(revision, sourceRevision);
     session.out().flush();
     var howToWrite = "--yes --preview-revision " + revision;

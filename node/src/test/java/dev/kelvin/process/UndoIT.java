@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.cli.Commands;
 import dev.kelvin.cli.Main;
+import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
@@ -174,6 +175,26 @@ class UndoIT {
         0,
         "diff -w json --to " + changed + state,
         "{\"action\":\"delete\",\"key\":\"Ynl0ZXMvYQ==\",\"prev_kv\":{");
+  }
+
+  @Test
+  void aBinaryPrefixIsNamedWithEscapesAndNeverMistakenForText() {
+    var key = ByteString.fromHex("ff005c61");
+    node.kv().put(PutRequest.newBuilder().setKey(key).build());
+    var state = state("\\xff\\x00\\\\");
+    node.kv().deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build());
+    var shown = "\\xff\\x00\\\\a";
+    kelvin(2, "diff" + state, "add --escaped");
+    assertFalse(kelvin(2, "undo" + state, "add --escaped").contains("0 to create"));
+    kelvin(3, "history " + shown, "add --escaped");
+    assertEquals("", kelvin(0, "diff --escaped=false" + state));
+    kelvin(0, "diff --escaped" + state, "delete " + shown);
+    kelvin(0, "history --escaped " + shown, "delete", "create");
+    kelvin(0, "undo -y --escaped" + state, "create " + shown, "Restored 1 key");
+
+    var text = lose("\\xff\\x00", 2);
+    kelvin(0, "undo -y" + text, "Restored 2 keys");
+    kelvin(0, "undo" + text, "0 to create", "taken as text");
   }
 
   @Test
@@ -382,6 +403,8 @@ class UndoIT {
     "2, undo --at 1, give one --prefix",
     "2, undo --at 1 --prefix a --prefix b, give one --prefix",
     "2, diff --prefix a, give one --at",
+    "2, diff --at 1 --escaped --prefix a\\xf, two hex digits",
+    "2, diff --at 1 --prefix \ufffd, add --escaped",
     "2, undo --prefix a --at 2027-01-02T14:02, 2027-01-02T14:02Z for UTC",
     "2, undo --prefix a --at 14:02, with date and zone",
     "2, undo --prefix a --at 0, from 1 on",
