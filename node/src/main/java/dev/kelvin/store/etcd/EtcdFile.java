@@ -50,9 +50,10 @@ public final class EtcdFile implements AutoCloseable {
   static final String ROLES = "authRoles";
   static final String AUTH_ENABLED = "authEnabled";
   static final String AUTH_REVISION = "authRevision";
+  static final String FINISHED_COMPACTION = "finishedCompactRev";
 
   /** The rows that name the last compaction, in their order. */
-  static final List<String> COMPACTIONS = List.of("finishedCompactRev", "scheduledCompactRev");
+  static final List<String> COMPACTIONS = List.of(FINISHED_COMPACTION, "scheduledCompactRev");
 
   /**
    * What {@code etcdutl snapshot status} shows. It goes by the rows, so a server can have a later
@@ -133,7 +134,7 @@ public final class EtcdFile implements AutoCloseable {
    * @throws UnusableFileException unless the database certainly has all writes of that cluster
    */
   public int members() throws IOException {
-    var log = EtcdWal.check(path, number(META, "consistent_index"), value(META, "term").length > 0);
+    var log = EtcdWal.check(path, number(META, "consistent_index"), authEnabled());
     if (log.isRestored()) {
       return log.memberChanges();
     }
@@ -168,7 +169,7 @@ public final class EtcdFile implements AutoCloseable {
   /** Whether etcd's etcdutl has made a database, and no etcd has run on it. */
   public static boolean isRestored(Path database) {
     try {
-      return EtcdWal.check(database, 0, true).isRestored();
+      return EtcdWal.check(database, 0, false).isRestored();
     } catch (IOException used) {
       return false;
     }
@@ -180,6 +181,11 @@ public final class EtcdFile implements AutoCloseable {
     return row.length == 0 || value(META, "consistent_index").length > 0
         ? Optional.empty()
         : Optional.of(Origin.parseFrom(row));
+  }
+
+  boolean authEnabled() throws IOException {
+    var flag = value(AUTH, AUTH_ENABLED);
+    return flag.length > 0 && flag[0] != 0;
   }
 
   public AuthState users() throws IOException {

@@ -2,6 +2,7 @@ package dev.kelvin.store.etcd;
 
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
 import dev.kelvin.auth.AuthChanges;
 import dev.kelvin.auth.AuthState;
 import dev.kelvin.proto.authpb.UserAddOptions;
@@ -10,6 +11,7 @@ import dev.kelvin.proto.users.AuthData;
 import dev.kelvin.proto.users.Role;
 import dev.kelvin.proto.users.User;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
@@ -17,6 +19,8 @@ import java.util.function.Function;
 
 /** Translates users and roles between etcd's buckets and Kelvin's one row. */
 final class EtcdUsers {
+  private static final int MAX_LISTED_NAMES = 10;
+
   private final EtcdFile file;
   private long readBytes;
 
@@ -29,6 +33,7 @@ final class EtcdUsers {
   }
 
   private AuthState state() throws IOException {
+    checkNames();
     var users = new TreeMap<String, User>();
     var roles = new TreeMap<String, Role>();
     file.bolt.scan(
@@ -50,8 +55,7 @@ final class EtcdUsers {
           var role = Role.parseFrom(counted(value));
           roles.put(role.getName(), role);
         });
-    var flag = file.value(EtcdFile.AUTH, EtcdFile.AUTH_ENABLED);
-    boolean enabled = flag.length > 0 && flag[0] != 0;
+    boolean enabled = file.authEnabled();
     // The first revision stands for a cluster without users.
     long revision =
         Math.max(
@@ -65,6 +69,27 @@ final class EtcdUsers {
             .addAllRoles(roles.values())
             .build()
             .toByteArray());
+  }
+
+  /** etcd 3.5 and 3.6 take any bytes as a name. */
+  private void checkNames() throws IOException {
+    var names = new ArrayList<String>();
+    for (var bucket : List.of(EtcdFile.USERS, EtcdFile.ROLES)) {
+      var kind = bucket.equals(EtcdFile.USERS) ? "user" : "role";
+      file.bolt.scan(
+          bucket,
+          (name, _) -> {
+            if (names.size() < MAX_LISTED_NAMES && !ByteString.copyFrom(name).isValidUtf8()) {
+              names.add("%s $'%s'".formatted(kind, TextFormat.escapeBytes(name)));
+            }
+          });
+    }
+    if (!names.isEmpty()) {
+      throw new UnusableFileException(
+          file.path,
+          "has names that are not UTF-8, which Kelvin cannot take: %s. In etcd, add each again under a name in UTF-8, and then delete it"
+              .formatted(String.join(", ", names)));
+    }
   }
 
   private byte[] counted(byte[] value) throws UnusableFileException {

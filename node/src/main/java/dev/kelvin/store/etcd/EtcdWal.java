@@ -13,17 +13,14 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jboss.logging.Logger;
 
 /** Finds out whether etcd's log has writes that its database lacks, as it can after a crash. */
 final class EtcdWal {
   static final String REMEDY =
-      "Start etcd again, run etcdctl snapshot save, and restore that file into an empty directory";
+      "Start etcd again, stop its clients, and run etcdctl snapshot save once. Then stop all members, and restore that one file into an empty directory for each";
 
-  private static final Logger LOG = Logger.getLogger("kelvin.member");
   private static final int METADATA = 1;
   private static final int ENTRY = 2;
   private static final int MAX_RECORD_BYTES = 34 << 20;
@@ -31,30 +28,38 @@ final class EtcdWal {
   /** The field of a request that tells the old v2 API, which has no data in the database. */
   private static final int V2 = 2;
 
-  /** The fields of requests that change keys or leases. */
-  private static final Set<Integer> WRITES = Set.of(4, 5, 6, 7, 8, 9);
+  /** The fields of a request that lose nothing if it is dropped. Any other field is a write. */
+  private static final Set<Integer> HARMLESS =
+      Set.of(
+          1, 100, // ID and header
+          3, // range
+          10, // alarms stay behind
+          11, // the time left of leases, which start again
+          1012, 1013, 1102, 1106, 1107, 1202, // logins, and reads of users and roles
+          1300, 1301, 1302, 9900); // versions and attributes of the members
 
-  private static final Set<Integer> USER_CHANGES =
-      Set.of(1000, 1011, 1100, 1103, 1104, 1105, 1200, 1203, 1204);
+  /** etcd 3.4 writes its effect to the database, but does not note the entry as applied. */
+  private static final int AUTH_ENABLE = 1000;
 
   private final long appliedIndex;
+  private final boolean authEnabled;
   private long member;
   private long lastIndex;
   private int memberChanges;
   private boolean laterWrites;
-  private boolean laterUserChanges;
 
-  private EtcdWal(long appliedIndex) {
+  private EtcdWal(long appliedIndex, boolean authEnabled) {
     this.appliedIndex = appliedIndex;
+    this.authEnabled = authEnabled;
   }
 
   /**
    * @param appliedIndex the last entry that the database has noted as applied
-   * @param notesUsers whether it notes changes of users, too, which etcd 3.4 does not
+   * @param authEnabled whether the database has authentication on
    * @throws UnusableFileException if etcd runs, or if the database may lack something
    */
-  static EtcdWal check(Path database, long appliedIndex, boolean notesUsers) throws IOException {
-    var log = new EtcdWal(appliedIndex);
+  static EtcdWal check(Path database, long appliedIndex, boolean authEnabled) throws IOException {
+    var log = new EtcdWal(appliedIndex, authEnabled);
     var directory = database.resolveSibling("../wal").normalize();
     var files = new TreeSet<Path>();
     if (Files.isDirectory(directory)) {
@@ -71,15 +76,11 @@ final class EtcdWal {
           "cannot be checked, because its log is not in %s, or not all of it. %s"
               .formatted(directory, REMEDY));
     }
-    if (log.laterWrites || (log.laterUserChanges && notesUsers)) {
+    if (log.laterWrites) {
       throw new UnusableFileException(
           database,
           "may lack the last writes: it has entry %d, and its log goes on to %d. %s"
               .formatted(appliedIndex, log.lastIndex, REMEDY));
-    }
-    if (log.laterUserChanges) {
-      LOG.warnf(
-          "%s can lack the last changes of users, unless its etcd was stopped in order", database);
     }
     return log;
   }
@@ -135,8 +136,11 @@ final class EtcdWal {
       memberChanges++;
     } else if (entry.getIndex() > appliedIndex) {
       var fields = UnknownFieldSet.parseFrom(entry.getData()).asMap().keySet();
-      laterWrites |= !fields.contains(V2) && !Collections.disjoint(fields, WRITES);
-      laterUserChanges |= !Collections.disjoint(fields, USER_CHANGES);
+      laterWrites |= !fields.contains(V2) && !fields.stream().allMatch(this::isHarmless);
     }
+  }
+
+  private boolean isHarmless(int field) {
+    return HARMLESS.contains(field) || (field == AUTH_ENABLE && authEnabled);
   }
 }

@@ -8,8 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.util.JsonFormat;
+import dev.kelvin.proto.etcdfiles.WalEntry;
+import dev.kelvin.proto.etcdfiles.WalRecord;
 import dev.kelvin.proto.etcdserverpb.AuthRoleGetResponse;
 import dev.kelvin.proto.etcdserverpb.AuthUserGetResponse;
 import dev.kelvin.proto.etcdserverpb.LeaseTimeToLiveResponse;
@@ -29,6 +33,7 @@ import dev.kelvin.store.model.MemberChange;
 import dev.kelvin.store.rocks.FileStoreDirectory;
 import dev.kelvin.store.rocks.StoreConfig;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -216,6 +221,51 @@ class EtcdSnapshotsTest {
         refusal(database).matches(".* may lack the last writes.*run etcdctl snapshot save.*"),
         refusal(database));
     assertTrue(refusal(Files.copy(database, dir.resolve("copy"))).contains("has no SHA-256"));
+  }
+
+  /** The fields are those of etcd's InternalRaftRequest. No release has the last one. */
+  @ParameterizedTest
+  @ValueSource(strings = {"3.4.23", "3.7.3"})
+  void everyRequestThatOnlyTheLogHasIsRefusedUnlessItIsKnownToChangeNothing(String sample)
+      throws Exception {
+    var database = EtcdSamples.unpack(sample + "/data-dir", dir).resolve(EtcdFile.DATABASE);
+    var later = dir.resolve("member/wal/0000000000000001-0000000000000079.wal");
+    try (var file = EtcdFile.open(database)) {
+      for (int field : List.of(3, 10, 11, 1012, 1106, 1301)) {
+        Files.write(later, logWith(field));
+        assertEquals(1, file.members());
+      }
+      for (int field : List.of(4, 9, 1011, 1100, 1101, 1103, 1201, 1204, 4711)) {
+        Files.write(later, logWith(field));
+        var refusal = assertThrows(UnusableFileException.class, file::members, "field " + field);
+        assertTrue(refusal.getMessage().contains("may lack the last writes"), refusal::getMessage);
+      }
+    }
+  }
+
+  private static byte[] logWith(int field) {
+    var empty = UnknownFieldSet.Field.newBuilder().addLengthDelimited(ByteString.EMPTY).build();
+    var request = UnknownFieldSet.newBuilder().addField(100, empty).addField(field, empty).build();
+    var entry = WalEntry.newBuilder().setIndex(121).setData(request.toByteString()).build();
+    var bytes =
+        WalRecord.newBuilder().setType(2).setData(entry.toByteString()).build().toByteArray();
+    return ByteBuffer.allocate(64)
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .putLong(bytes.length)
+        .put(bytes)
+        .array();
+  }
+
+  @Test
+  void namesThatAreNotUtf8AreNamed() throws Exception {
+    var file = EtcdSamples.unpack("3.7.3", dir).resolve("snapshot.db");
+    Files.writeString(
+        file,
+        Files.readString(file, ISO_8859_1).replace("robot", "roböt").replace("unused", "unüsed"),
+        ISO_8859_1);
+    EtcdFile.seal(file);
+    var refusal = refusal(file);
+    assertTrue(refusal.contains("user $'rob\\366t', role $'un\\374sed'"), refusal);
   }
 
   @Test
