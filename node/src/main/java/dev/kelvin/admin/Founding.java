@@ -46,6 +46,7 @@ public final class Founding {
   private final PeerChannels channels;
   private final List<PeerAddress> others;
   private final Optional<Restoration> restoration;
+  private final String restoredDigest;
 
   /** The last state that was logged for each node. */
   private final Map<PeerAddress, State> logged = new HashMap<>();
@@ -54,14 +55,17 @@ public final class Founding {
 
   /**
    * @param others all other nodes of the new cluster
+   * @param restoredDigest identifies the data of the restoration; empty without one
    */
   public Founding(
       ManagedNode node,
       AdminClient client,
       PeerChannels channels,
       List<PeerAddress> others,
-      Optional<Restoration> restoration) {
+      Optional<Restoration> restoration,
+      String restoredDigest) {
     this.restoration = restoration;
+    this.restoredDigest = restoredDigest;
     this.node = node;
     this.client = client;
     this.channels = channels;
@@ -144,10 +148,20 @@ public final class Founding {
         .orElse(State.STATE_UNSPECIFIED);
   }
 
+  /** A node that joins drops its own snapshot, so that must have no other data than this node's. */
   private State checked(PeerAddress address, StatusResponse status) {
-    if (status.getRestored() && status.getState() == State.JOINING && restoration.isEmpty()) {
+    if (!status.getRestored() || status.getState() != State.JOINING) {
+      return status.getState();
+    }
+    if (restoration.isEmpty()) {
       throw new StartException(
           "%s was restored from a snapshot, and this node would found its cluster empty; restore the same snapshot here"
+              .formatted(address));
+    }
+    var digest = status.getRestoredDigest();
+    if (!digest.isEmpty() && !digest.equals(restoredDigest)) {
+      throw new StartException(
+          "%s and this node were restored from different snapshots, and each can have writes that the other lacks. Restore one file for all members: the snapshot that was taken after the old cluster's last write"
               .formatted(address));
     }
     return status.getState();

@@ -2,6 +2,7 @@ package dev.kelvin.admin;
 
 import dev.kelvin.config.NodeConfig;
 import dev.kelvin.datadir.DataDirectory;
+import dev.kelvin.datadir.EtcdDirectory;
 import dev.kelvin.membership.MemberRegistration;
 import dev.kelvin.proto.care.State;
 import dev.kelvin.proto.care.StatusRequest;
@@ -19,12 +20,24 @@ public final class StatusReport {
   private final ManagedNode node;
   private final DataDirectory directory;
   private final NodeConfig config;
+  private final String restoredDigest;
   private volatile Supplier<Optional<Vitals>> vitals = Optional::empty;
 
   public StatusReport(ManagedNode node, DataDirectory directory, NodeConfig config) {
     this.node = node;
     this.config = config;
     this.directory = directory;
+    restoredDigest =
+        config
+            .restoration()
+            .filter(_ -> !config.bootstrap())
+            .map(from -> EtcdDirectory.digest(from.file()))
+            .orElse("");
+  }
+
+  /** Empty unless this node was restored as one of several members. */
+  public String restoredDigest() {
+    return restoredDigest;
   }
 
   /** Sets where the vitals come from. The servers know them, and start later. */
@@ -59,6 +72,7 @@ public final class StatusReport {
                     .getFirst())
             .setFormat(MemberRegistration.FORMAT)
             .setRestored(config.restoration().isPresent())
+            .setRestoredDigest(restoredDigest)
             .setCertificates(config.peerTls().digest())
             .setMaxRecoveryBump(RevisionBump.MAX)
             .setDamage(node.damage())

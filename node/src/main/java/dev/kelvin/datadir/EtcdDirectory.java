@@ -3,6 +3,7 @@ package dev.kelvin.datadir;
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import dev.kelvin.store.etcd.EtcdDigest;
 import dev.kelvin.store.etcd.EtcdFile;
 import dev.kelvin.store.snapshot.EtcdSnapshots;
 import dev.kelvin.store.snapshot.Restoration;
@@ -116,6 +117,7 @@ public final class EtcdDirectory {
       }
       var restoration = read(directory, members);
       PrivateFiles.write(directory, IMPORTED, fingerprint(directory), "the import cannot begin");
+      warnOfStaleCopy(directory);
       return Optional.of(restoration);
     } catch (IOException e) {
       throw new StartException(EtcdSnapshots.failure(database, e).getMessage(), e);
@@ -137,6 +139,20 @@ public final class EtcdDirectory {
       }
       try (var file = EtcdFile.open(database)) {
         return EtcdFile.isRestored(database) ? file.initialCluster() : "";
+      }
+    } catch (IOException e) {
+      throw new StartException(EtcdSnapshots.failure(database, e).getMessage(), e);
+    }
+  }
+
+  /** Identifies the data of the file that {@link #toImport} has returned. Reads all of it. */
+  public static String digest(Path database) {
+    try {
+      if (!EtcdFile.is(database)) {
+        return MoreFiles.asByteSource(database).hash(Hashing.sha256()).toString();
+      }
+      try (var file = EtcdFile.open(database)) {
+        return EtcdDigest.of(file).toString();
       }
     } catch (IOException e) {
       throw new StartException(EtcdSnapshots.failure(database, e).getMessage(), e);
@@ -174,10 +190,11 @@ public final class EtcdDirectory {
   private static void checkUnchanged(Path directory) throws IOException {
     var imported = PrivateFiles.read(directory, IMPORTED);
     if (imported.equals(Optional.of(fingerprint(directory)))) {
+      warnOfStaleCopy(directory);
       return;
     }
     var choice =
-        "%s has Kelvin's data, and in member/ a database that it has not imported. To go on with Kelvin's data, move member/ away; to import that database, move everything else away"
+        "%s has Kelvin's data, and in member/ a database that it has not imported. Each can have writes that the other lacks, so delete neither. To go on with Kelvin's data, move member/ away; to import that database, move everything else away"
             .formatted(directory);
     if (imported.isPresent()
         || !isMember(directory)
@@ -187,6 +204,15 @@ public final class EtcdDirectory {
     }
     // Earlier releases start on such a directory.
     LOG.warn(choice);
+  }
+
+  /** The folder of Kelvin's etcdutl has no log, so it was never etcd's. */
+  private static void warnOfStaleCopy(Path directory) {
+    if (!Files.exists(directory.resolve(ORDER))) {
+      LOG.warnf(
+          "%s/ is stale from this node's first write on: an etcd that starts on it lacks all of Kelvin's writes, and reports no error. The way back is a snapshot: stop the clients, run etcdctl snapshot save on this cluster, and restore the file with etcd's etcdutl into an empty directory",
+          directory.resolve("member"));
+    }
   }
 
   private static String fingerprint(Path directory) throws IOException {

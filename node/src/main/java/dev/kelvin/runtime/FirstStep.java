@@ -62,7 +62,7 @@ final class FirstStep {
   }
 
   /** Returns false if the options say nothing. The node then waits for a command. */
-  boolean take() {
+  boolean take(String restoredDigest) {
     long incarnation = node.identity().incarnation();
     if (config.restoration().isPresent() && config.bootstrap()) {
       node.restorer().restore(Ids.random(), config.restoration().get(), node.rootHash());
@@ -75,7 +75,9 @@ final class FirstStep {
       LOG.infof(
           "found an empty disk; founding a cluster as soon as %s ask to join",
           PeerAddress.list(config.initialMembers()));
-      new Founding(node, others, channels, config.initialMembers(), config.restoration()).start();
+      new Founding(
+              node, others, channels, config.initialMembers(), config.restoration(), restoredDigest)
+          .start();
     } else if (!config.join().isEmpty()) {
       LOG.infof("found an empty disk; asking to join at %s", config.join());
       whenThereIsSpace(

@@ -166,7 +166,8 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
         LOG.info("this node is a member already, so it does not ask to join");
       }
       restart();
-    } else if (!new FirstStep(this, config, admin, others, channels, tasks).take()) {
+    } else if (!new FirstStep(this, config, admin, others, channels, tasks)
+        .take(report.restoredDigest())) {
       sayWaiting("found an empty disk");
     }
   }
