@@ -27,8 +27,12 @@ final class EventFeed implements AutoCloseable {
   private final Semaphore room = new Semaphore(QUEUE_BYTES);
   private final Thread reader;
 
+  /** That of the last event that was taken. */
+  private long revision;
+
   EventFeed(Side etcd, long fromRevision) {
     this.etcd = etcd;
+    revision = fromRevision - 1;
     var all =
         WatchCreateRequest.newBuilder()
             .setKey(Side.ALL_KEYS)
@@ -74,9 +78,18 @@ final class EventFeed implements AutoCloseable {
                     ? "its revision is compacted"
                     : response.getCancelReason()));
       }
+      response.getEventsList().forEach(event -> advance(event.getKv().getModRevision()));
       room.release(bytes(response));
     }
     return responses;
+  }
+
+  /** Each revision has an event. Older releases of etcd drop deletions at a compacted revision. */
+  private void advance(long next) {
+    if (next > revision + 1) {
+      throw etcd.lost("has left revision %d out of the watch".formatted(revision + 1));
+    }
+    revision = next;
   }
 
   @Override

@@ -2,7 +2,6 @@ package dev.kelvin.migration;
 
 import dev.kelvin.cli.FailedException;
 import dev.kelvin.cli.Session;
-import dev.kelvin.proto.history.JournalRecord;
 import dev.kelvin.proto.migration.MigrationPhase;
 import dev.kelvin.proto.migration.MigrationStatus;
 import dev.kelvin.store.command.ReplayRequests;
@@ -135,11 +134,7 @@ final class Follower {
     long compacted = Math.max(1, target.status().getHistory().getCompactRevision());
     long kept = source.firstKept(compacted, requests.revision());
     if (kept > compacted) {
-      requests.add(
-          JournalRecord.newBuilder()
-              .setRevision(requests.revision())
-              .setCompactedRevision(kept)
-              .build());
+      requests.add(SnapshotCopy.compaction(requests.revision(), kept));
     }
   }
 

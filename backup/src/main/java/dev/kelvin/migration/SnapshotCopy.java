@@ -9,15 +9,18 @@ import dev.kelvin.proto.history.JournalRecord;
 import dev.kelvin.proto.migration.MigrationStatus;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.proto.users.AuthData;
-import dev.kelvin.store.command.ReplayRequests;
 import dev.kelvin.store.etcd.EtcdFile;
 import dev.kelvin.store.model.Version;
 import io.netty.util.collection.LongObjectHashMap;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Sends Kelvin what it lacks of a snapshot of etcd. */
@@ -27,6 +30,7 @@ final class SnapshotCopy {
 
   private final EtcdFile file;
   private final Target target;
+  private final LongSummaryStatistics leaseSeconds = new LongSummaryStatistics();
   private long changes;
 
   /** Makes sure first that Kelvin can take the users and leases in the end. */
@@ -39,29 +43,48 @@ final class SnapshotCopy {
           Exit.FAILURE,
           "etcd has authentication on, and Kelvin would show its keys to everybody. Lock Kelvin first: --root-password-file, or spec.auth of the KvCluster");
     }
-    var leases = new AtomicLong();
-    file.leases(_ -> leases.incrementAndGet());
-    if (leases.get() > status.getMaxLeases()) {
+    file.leases(lease -> leaseSeconds.accept(lease.getTtl()));
+    if (leaseSeconds.getCount() > status.getMaxLeases()) {
       throw new FailedException(
           Exit.FAILURE,
           "etcd has %d leases, and Kelvin has room for %d: give all members more memory (--memory)"
-              .formatted(leases.get(), status.getMaxLeases()));
+              .formatted(leaseSeconds.getCount(), status.getMaxLeases()));
     }
   }
 
-  /** Sends the revisions after that of a status. */
+  /** Returns the shortest time to live; empty if etcd has no leases. */
+  Optional<Duration> shortestLease() {
+    return leaseSeconds.getCount() == 0
+        ? Optional.empty()
+        : Optional.of(Duration.ofSeconds(leaseSeconds.getMin()));
+  }
+
+  /**
+   * Sends the revisions after that of a status. Those that etcd has compacted lack events. Each of
+   * them arrives as compacted, which ends the watches that would miss these events.
+   */
   void sendKeys(MigrationStatus status) throws IOException {
     long after = Target.revision(status);
     long compact = file.compactRevision();
     var requests = target.requests(status, status.getState()::getSourceRevision);
+    var compacted = new AtomicLong(after);
+    Consumer<KeyValue> send =
+        kv -> {
+          long revision = Math.min(kv.getModRevision(), compact);
+          if (revision > compacted.get()) {
+            compacted.set(revision);
+            requests.add(compaction(revision, revision));
+          }
+          requests.add(event(kv));
+        };
     if (after > 1 && after < compact) {
-      deleteCompacted(after, compact, requests);
+      deleteCompacted(after, compact, send);
     }
     long last =
         file.versions(
             (key, version) -> {
               if (version.mod() > after) {
-                requests.add(event(version.toKeyValue(key)));
+                send.accept(version.toKeyValue(key));
                 if (++changes % PROGRESS_CHANGES == 0) {
                   target
                       .side
@@ -73,8 +96,7 @@ final class SnapshotCopy {
               }
             });
     if (last >= after) {
-      requests.add(
-          JournalRecord.newBuilder().setRevision(last).setCompactedRevision(compact).build());
+      requests.add(compaction(last, compact));
     }
     requests.endRevision();
     requests.flush();
@@ -85,7 +107,7 @@ final class SnapshotCopy {
    * A compaction leaves no trace of deleted keys. Their deletion gets a revision that is compacted,
    * too.
    */
-  private void deleteCompacted(long after, long compact, ReplayRequests requests)
+  private void deleteCompacted(long after, long compact, Consumer<KeyValue> send)
       throws IOException {
     var known = new LongObjectHashMap<Boolean>();
     file.versions(
@@ -98,7 +120,7 @@ final class SnapshotCopy {
         after,
         kv -> {
           if (!known.containsKey(KeyDigests.name(kv.getKey()))) {
-            requests.add(event(Version.tombstone(after + 1, 0).toKeyValue(kv.getKey())));
+            send.accept(Version.tombstone(after + 1, 0).toKeyValue(kv.getKey()));
           }
         });
   }
@@ -107,11 +129,15 @@ final class SnapshotCopy {
     return JournalRecord.newBuilder().setRevision(kv.getModRevision()).setEvent(kv).build();
   }
 
+  static JournalRecord compaction(long revision, long compacted) {
+    return JournalRecord.newBuilder().setRevision(revision).setCompactedRevision(compacted).build();
+  }
+
   /** Sends leases and users, and has Kelvin take writes. All of that takes effect at once. */
   void open(KeyDigests keys, Runnable beforeLastRequest) throws IOException {
     var requests = target.requests(target.status(), () -> keys.revision);
     var entry = JournalRecord.newBuilder().setRevision(keys.revision);
-    requests.add(entry.setCompactedRevision(file.compactRevision()).build());
+    requests.add(compaction(keys.revision, file.compactRevision()));
     BiConsumer<Long, Long> grant =
         (lease, seconds) ->
             requests.add(

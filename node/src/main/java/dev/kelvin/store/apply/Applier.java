@@ -101,7 +101,7 @@ public final class Applier {
   private int longestEntry;
 
   /** Changes of all commands so far; null if they are not collected. */
-  private final List<Change> told;
+  private List<Change> told;
 
   Applier(
       WriteTxn state,
@@ -125,6 +125,11 @@ public final class Applier {
   /** Changes of all commands so far, in order; null if they are not collected. */
   List<Change> told() {
     return told;
+  }
+
+  /** Collects no changes of this batch, so that watches read them from the store. */
+  void withholdChanges() {
+    told = null;
   }
 
   ClusterState cluster() {

@@ -25,6 +25,9 @@ final class Replay {
   private final DatabaseSource base;
   private final RowBatch rows;
 
+  /** The revision of the store before the request. */
+  private final long afterRevision;
+
   /** The revision whose events are being written. */
   private long revision;
 
@@ -34,7 +37,8 @@ final class Replay {
     this.base = base;
     this.rows = rows;
     state = applier.state();
-    revision = state.revision();
+    afterRevision = state.revision();
+    revision = afterRevision;
   }
 
   Outcome run(ReplayRequest request) throws InvalidProtocolBufferException {
@@ -113,8 +117,13 @@ final class Replay {
       case USER_CHANGE ->
           applier.auth(AuthChanges.apply(applier.auth(), entry.getUserChange()).state());
       case USERS -> applier.auth(AuthChanges.addNew(applier.auth(), entry.getUsers()));
-      case COMPACTED_REVISION ->
-          state.compact(Math.max(state.compact(), entry.getCompactedRevision()));
+      case COMPACTED_REVISION -> {
+        state.compact(Math.max(state.compact(), entry.getCompactedRevision()));
+        if (entry.getCompactedRevision() > afterRevision) {
+          // The sender may have only the events that the compaction left.
+          applier.withholdChanges();
+        }
+      }
       case MARK -> journal.mark(entry.getMark(), state);
       case CHANGE_NOT_SET -> {}
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.store.model.Change;
 import dev.kelvin.store.model.ChangesRead;
+import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Version;
 import dev.kelvin.store.rocks.Meta;
 import dev.kelvin.store.rocks.RowFormat;
@@ -269,7 +270,8 @@ public final class DatabaseSource implements Source, AutoCloseable {
 
   /** Like {@link dev.kelvin.store.Reader#changes}, for this state. */
   public ChangesRead changes(long from, int sub, Predicate<Change> visitor) {
-    long compacted = Math.max(0, meta.compact());
+    // A copy can lack events of the compacted revision itself: its source had compacted further.
+    long compacted = Math.max(0, meta.compact() + (Journals.isCopy(meta.journal()) ? 1 : 0));
     if (from < compacted) {
       return new ChangesRead(compacted, from - 1, meta.revision());
     }
