@@ -14,8 +14,11 @@ import dev.kelvin.proto.migration.ReplayRequest;
 import dev.kelvin.store.etcd.EtcdFile;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -34,6 +37,9 @@ final class Cutover {
   private static final String WAY_ON =
       "etcd may stay fenced: repeat the cutover, or run kelvin migrate abandon";
 
+  private static final String STALE =
+      "it answers reads and watches without Kelvin's writes, and renews leases that Kelvin ends";
+
   private interface Step<T> {
     T run() throws IOException;
   }
@@ -46,6 +52,9 @@ final class Cutover {
 
   /** As they were before the fence. */
   private AuthState users = AuthState.NONE;
+
+  /** The first time at which Kelvin can end one of etcd's leases; empty if there are none. */
+  private Optional<Instant> firstExpiry = Optional.empty();
 
   /** Whether Kelvin may have been told to take writes. */
   private boolean opening;
@@ -66,6 +75,7 @@ final class Cutover {
   void run() throws IOException {
     switch (status.getState().getPhase()) {
       case DONE -> {
+        session.say("Kelvin takes writes already. If etcd still runs, stop it now: " + STALE);
         return;
       }
       case FOLLOWING -> rehearse();
@@ -85,8 +95,15 @@ final class Cutover {
               + (lift() && fences().isEmpty() ? "etcd takes writes again" : WAY_ON));
     }
     session.say(
-        "writes paused for %.1f s. etcd stays fenced: point all clients at Kelvin, and stop it"
-            .formatted((System.nanoTime() - begin) / 1e9));
+        "writes paused for %.1f s. etcd stays fenced. Point all clients at Kelvin, and stop etcd now: %s"
+            .formatted((System.nanoTime() - begin) / 1e9, STALE));
+    firstExpiry.ifPresent(
+        time ->
+            session.say(
+                "etcd must be stopped by %s, in %d s: the shortest lease can then end in Kelvin, and a lock can have two holders"
+                    .formatted(
+                        time.truncatedTo(ChronoUnit.SECONDS),
+                        Math.max(0, Instant.now().until(time).toSeconds()))));
   }
 
   /** Whatever can fail should do so while etcd still takes writes. */
@@ -119,7 +136,7 @@ final class Cutover {
           || !source.refusesWrites()) {
         throw failure("somebody has lifted the fence");
       }
-
+      firstExpiry = copy.shortestLease().map(Instant.now()::plus);
       retried(() -> open(copy, keys));
     }
   }
