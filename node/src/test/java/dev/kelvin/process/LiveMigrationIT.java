@@ -11,6 +11,7 @@ import dev.kelvin.checker.process.TestCa;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.AlarmRequest;
 import dev.kelvin.proto.etcdserverpb.AlarmType;
+import dev.kelvin.proto.etcdserverpb.WatchResponse;
 import dev.kelvin.store.Feed;
 import dev.kelvin.store.RandomRequests;
 import io.grpc.StatusRuntimeException;
@@ -22,12 +23,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@code kelvin migrate} between a real etcd and Kelvin. */
 @Tag("beside-others")
@@ -44,7 +48,7 @@ class LiveMigrationIT {
     Tools.assumeOnPath("etcd", "etcdctl");
     etcd = new EtcdProcess(dir, "etcd");
     node = new NodeProcess(dir, "kelvin");
-    options.addAll(List.of("--from=" + etcd.clientAddress(), "--work-dir=" + dir, "--timeout=20s"));
+    options.addAll(List.of("--work-dir=" + dir, "--timeout=20s"));
   }
 
   @AfterEach
@@ -63,15 +67,21 @@ class LiveMigrationIT {
     return Stream.concat(Stream.of(first), last.stream()).toArray(String[]::new);
   }
 
-  private void migrate(String command, int exit, String text) {
-    var result = KelvinCommand.of(node).run(words(options, "migrate", command));
+  private String migrate(String command, int exit, String text) {
+    var result =
+        KelvinCommand.of(node)
+            .run(words(options, "migrate", command, "--from=" + etcd.clientAddress()));
     assertEquals(exit, result.exit(), result.err());
     assertTrue((result.err() + result.out()).contains(text), result.err() + result.out());
+    return result.err();
   }
 
   /** Returns when it has copied what there was. */
   private Process follow() throws IOException {
-    var follower = KelvinCommand.of(node).process(words(options, "migrate", "follow")).start();
+    var follower =
+        KelvinCommand.of(node)
+            .process(words(options, "migrate", "follow", "--from=" + etcd.clientAddress()))
+            .start();
     followers.add(follower);
     var said = new ArrayList<String>();
     assertTrue(
@@ -105,8 +115,24 @@ class LiveMigrationIT {
     }
   }
 
-  @Test
-  void aHistoryArrivesWholeDespiteCrashesAndACompactionThatOvertakesTheFollower() throws Exception {
+  /** Returns a watch of all keys that the server has created. */
+  private static WatchClient watch(ServerProcess server, long revision) throws Exception {
+    var client = new WatchClient(server.clientAddress(), true, false);
+    client.watch("", revision);
+    assertTrue(next(client).getCreated());
+    return client;
+  }
+
+  private static WatchResponse next(WatchClient client) throws InterruptedException {
+    return Objects.requireNonNull(client.answers.poll(1, TimeUnit.MINUTES), "no answer");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aHistoryArrivesWholeDespiteCrashesAndACompactionThatOvertakesTheFollower(EtcdRelease release)
+      throws Exception {
+    etcd.close();
+    etcd = release.server(dir, "etcd");
     var requests = new RandomRequests(new Random(1), 5, 6, Long.MAX_VALUE - 1);
     startBoth();
     MigrationIT.write(etcd, requests);
@@ -128,7 +154,17 @@ class LiveMigrationIT {
     etcd.kv().put(Feed.put("last", ""));
     long deletion = etcd.kv().deleteRange(Feed.delete("last", "")).getHeader().getRevision();
     etcd.kv().compact(Feed.compaction(deletion).toBuilder().setPhysical(true).build());
-    var second = follow();
+    Process second;
+    try (var overtaken = watch(node, 0)) {
+      second = follow();
+      assertTrue(next(overtaken).getCompactRevision() > 0);
+    }
+    try (var incomplete = watch(node, deletion);
+        var complete = watch(node, deletion + 1)) {
+      assertEquals(deletion + 1, next(incomplete).getCompactRevision());
+      etcd.kv().put(Feed.put("next", ""));
+      assertEquals(deletion + 1, next(complete).getEvents(0).getKv().getModRevision());
+    }
     node.kill();
     etcd.kill();
     node.start();
@@ -142,7 +178,7 @@ class LiveMigrationIT {
     assertRefusesWrites(etcd, ApiError.CORRUPT);
     assertEquals(MigrationIT.history(etcd), MigrationIT.history(node));
     Kv.put(node, "k", "v");
-    migrate("cutover", 0, "phase     done");
+    migrate("cutover", 0, "If etcd still runs, stop it now");
     migrate("abandon", 1, "takes writes already");
     assertRefusesWrites(etcd, ApiError.CORRUPT);
   }
@@ -206,6 +242,7 @@ class LiveMigrationIT {
     ofEtcd.forEach(word -> options.add(word.replaceFirst("^--", "--from-")));
     var old = new Etcdctl("https://" + etcd.clientAddress());
     var kelvin = new Etcdctl("https://" + node.clientAddress());
+    etcd.leases().leaseGrant(Feed.grant(6, 6000));
     etcd.leases().leaseGrant(Feed.grant(7, 600));
     etcd.kv().put(Feed.put("k", "v", 7));
     old.ok(words(ofEtcd, "user", "add", "root:old"));
@@ -224,7 +261,8 @@ class LiveMigrationIT {
             "user grant-role ann r")) {
       old.ok(words(ofEtcd, ("--user=root:old " + line).split(" ")));
     }
-    migrate("cutover", 0, "phase     done");
+    var said = migrate("cutover", 0, "phase     done");
+    assertTrue(said.matches("(?s).*etcd must be stopped by \\S+Z, in 5\\d\\d s: .*"), said);
     assertEquals(0, follower.waitFor());
     assertEquals("k\nv\n", kelvin.ok(words(ofKelvin, "--user=ann:pencil", "get", "k")));
     kelvin.ok(words(ofKelvin, "--user=root:new", "lease", "revoke", "7"));

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Data goes from a real etcd to Kelvin and back. */
@@ -60,17 +61,18 @@ class MigrationIT {
     return result.out();
   }
 
-  private void restore(String tool, String file, List<? extends ServerProcess> members) {
-    for (var member : members) {
-      shell(
-          "%s snapshot restore %s --name %s --data-dir %3$s --initial-advertise-peer-urls http://%s %s"
-              .formatted(
-                  tool,
-                  file,
-                  member.name,
-                  member.peerAddress(),
-                  EtcdProcess.initialCluster(members)));
+  /** The members take the tools in turn. */
+  private void restore(List<String> tools, String file, List<? extends ServerProcess> members) {
+    for (int i = 0; i < members.size(); i++) {
+      restore(
+          tools.get(i % tools.size()), file, members.get(i), EtcdProcess.initialCluster(members));
     }
+  }
+
+  private void restore(String tool, String file, ServerProcess member, String initialCluster) {
+    shell(
+        "%s snapshot restore %s --name %s --data-dir %3$s --initial-advertise-peer-urls http://%s %s"
+            .formatted(tool, file, member.name, member.peerAddress(), initialCluster));
   }
 
   private static void assertRefuses(NodeProcess node, String reason, String... options)
@@ -79,13 +81,13 @@ class MigrationIT {
     assertTrue(node.output().contains(reason), node::lastOutput);
   }
 
-  private void leave(NodeProcess node, EtcdProcess etcd, String login) {
+  private void leave(NodeProcess node, EtcdRelease release, EtcdProcess etcd, String login) {
     shell(
         "etcdctl --dial-timeout 20s --endpoints %s %s snapshot save back.db"
             .formatted(node.clientAddress(), login));
     assertEquals(
         shell("etcdutl snapshot status back.db"), shell("kelvin etcdutl snapshot status back.db"));
-    restore("etcdutl", "back.db", List.of(etcd));
+    restore(List.of(release.program("etcdutl").toString()), "back.db", List.of(etcd));
     etcd.start(EtcdProcess.initialCluster(List.of(etcd)));
   }
 
@@ -140,13 +142,16 @@ class MigrationIT {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2})
-  void aRandomHistoryGoesFromAStoppedEtcdToKelvinAndBack(int seed) throws Exception {
+  @CsvSource({"V3_5, 1", "V3_6, 2", "V3_7, 3"})
+  void aRandomHistoryGoesFromAStoppedEtcdToKelvinAndBack(EtcdRelease release, int seed)
+      throws Exception {
     var requests = new RandomRequests(new Random(seed), 5, 6, Long.MAX_VALUE - 1);
-    try (var etcd = Etcd.start(dir).orElseThrow();
+    try (var etcd = release.server(dir, "etcd");
         var node = new NodeProcess(dir, "etcd");
-        var back = new EtcdProcess(dir, "back")) {
+        var back = release.server(dir, "back")) {
+      etcd.start(EtcdProcess.initialCluster(List.of(etcd))).awaitServing();
       write(etcd, requests);
+      new Etcdctl(etcd.clientAddress()).ok("user", "add", "ann:pencil");
       var before = history(etcd);
       var alone = EtcdProcess.initialCluster(List.of(node));
       assertRefuses(node, "stop etcd first", alone);
@@ -154,13 +159,15 @@ class MigrationIT {
       var files = shell("cksum etcd/member/*/*");
       node.start(alone).awaitReady();
       assertEquals(before, history(node));
+      assertTrue(node.output().contains("member/ is stale"), node::lastOutput);
       write(node, requests);
       var after = history(node);
       node.kill();
       node.start(alone).awaitReady();
-      leave(node, back, "");
+      leave(node, release, back, "");
       back.awaitServing();
       assertEquals(after, history(back));
+      assertEquals("ann\n", new Etcdctl(back.clientAddress()).ok("user", "list"));
       assertEquals(files, shell("cksum etcd/member/*/*"));
 
       node.stop();
@@ -172,15 +179,22 @@ class MigrationIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"etcdutl", "kelvin etcdutl"})
-  void eachOfThreeMembersIsRestoredAndPasswordsWorkThereAndBack(String tool) throws Exception {
+  @ValueSource(booleans = {false, true})
+  void eachOfThreeMembersIsRestoredAndPasswordsWorkThereAndBack(boolean withKelvin)
+      throws Exception {
+    var tools =
+        withKelvin
+            ? List.of("kelvin etcdutl", "etcdutl")
+            : Stream.of(EtcdRelease.values())
+                .map(release -> release.program("etcdutl").toString())
+                .toList();
     EtcdSamples.unpack("3.4.23", dir);
     try (var a = new NodeProcess(dir, "a");
         var b = new NodeProcess(dir, "b");
         var c = new NodeProcess(dir, "c");
         var back = new EtcdProcess(dir, "back")) {
       var nodes = List.of(a, b, c);
-      restore(tool, "snapshot.db --bump-revision 1000 --mark-compacted", nodes);
+      restore(tools, "snapshot.db --bump-revision 1000 --mark-compacted", nodes);
       assertRefuses(a, "is for a cluster of 3", "--bootstrap");
       // As in the manifests of kubeadm, each knows only those that were there before it.
       a.start(EtcdProcess.initialCluster(List.of(a)));
@@ -188,7 +202,7 @@ class MigrationIT {
       c.start("--join=" + a.peerAddress() + "," + b.peerAddress());
       nodes.forEach(
           node -> node.await("a voter", Duration.ofMinutes(1), () -> node.inState(State.VOTER)));
-      leave(c, back, "--user root:secret");
+      leave(c, EtcdRelease.V3_7, back, "--user root:secret");
       for (var server : List.of(a, b, c, back)) {
         var etcdctl = new Etcdctl(server.clientAddress());
         var answer = etcdctl.ok("--user=ann:pencil", "get", "config/colour", "-w", "json");
@@ -215,19 +229,24 @@ class MigrationIT {
   }
 
   @Test
-  void noEmptyClusterIsFoundedInThePlaceOfARestore() throws Exception {
+  void noClusterIsFoundedEmptyOrFromAnotherSnapshotThanAMemberHas() throws Exception {
     EtcdSamples.unpack("3.7.3-bumped", dir);
     try (var a = new NodeProcess(dir, "a");
         var b = new NodeProcess(dir, "b")) {
       var nodes = Stream.of(a, b).sorted(Comparator.comparing(NodeProcess::peerAddress)).toList();
       var founder = nodes.getFirst();
       var both = EtcdProcess.initialCluster(nodes);
-      restore("kelvin etcdutl", "snapshot.db", nodes);
+      restore(List.of("kelvin etcdutl"), "snapshot.db", nodes);
       shell("cd %s && mv member member.restoring".formatted(founder.name));
       assertRefuses(founder, "restore again", both);
       founder.wipe();
       nodes.getLast().start(both).awaitPeerPort();
       assertRefuses(founder, "restore the same snapshot here", both);
+
+      EtcdSamples.unpack("3.7.3-empty", dir.resolve("other"));
+      founder.wipe();
+      restore("etcdutl", "other/snapshot.db", founder, both);
+      assertRefuses(founder, "were restored from different snapshots", both);
     }
   }
 }
