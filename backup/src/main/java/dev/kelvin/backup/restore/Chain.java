@@ -41,15 +41,6 @@ final class Chain {
   /** Where the visitor has had enough; null while it wants more. */
   private @Nullable JournalPosition end;
 
-  /** Thrown when two objects disagree about the past. It is not known which one is the stranger. */
-  static final class ForkException extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
-    ForkException(String message) {
-      super(message);
-    }
-  }
-
   Chain(Repository repository, Timeline timeline) {
     this.repository = repository;
     this.timeline = timeline;
@@ -61,6 +52,7 @@ final class Chain {
    *
    * @param known the lineage at {@code after}
    * @return the end of the last page
+   * @throws MismatchException if two objects are of different histories
    */
   JournalPosition read(JournalPosition after, Lineage known, Predicate<ChangesResponse> visitor)
       throws IOException {
@@ -100,7 +92,7 @@ final class Chain {
     if (page.getAfter().getSequence() > position.getSequence()
         || !Lineages.passesThrough(page, position)
         || Lineages.differ(lineage, Lineages.advance(page.getLineage(), page, position))) {
-      throw new ForkException(
+      throw new MismatchException(
           "%s and the object before it have different histories at revision %d; one is from a copy of the cluster's disks"
               .formatted(object.name(), position.getRevision()));
     }

@@ -1,7 +1,5 @@
 package dev.kelvin.backup.restore;
 
-import dev.kelvin.backup.BackupException;
-import dev.kelvin.backup.Reason;
 import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.proto.history.StateDigest;
 import java.util.stream.Stream;
@@ -17,7 +15,7 @@ final class Comparison {
    *
    * @param what names the copy
    * @param whence names the source
-   * @throws BackupException if they differ
+   * @throws MismatchException if they differ
    */
   static void require(String what, HistoryStatus copy, String whence, HistoryStatus source) {
     var one = copy.getDigest();
@@ -33,8 +31,7 @@ final class Comparison {
             .filter(text -> !text.isEmpty())
             .toList();
     if (!differences.isEmpty()) {
-      throw new BackupException(
-          Reason.DAMAGED,
+      throw new MismatchException(
           "%s differs from %s at revision %d: it has %s"
               .formatted(what, whence, revision, String.join(", ", differences)));
     }

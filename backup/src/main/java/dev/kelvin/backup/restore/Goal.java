@@ -1,8 +1,10 @@
 package dev.kelvin.backup.restore;
 
+import static dev.kelvin.store.model.JournalPositions.isBefore;
+
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Reason;
-import dev.kelvin.backup.repository.Extent;
+import dev.kelvin.backup.repository.BackupObject;
 import dev.kelvin.backup.repository.Losses;
 import dev.kelvin.backup.repository.Marks;
 import dev.kelvin.backup.repository.Point;
@@ -32,27 +34,39 @@ record Goal(JournalPosition least, JournalPosition limit) {
   }
 
   static Goal newest(Timeline timeline) {
-    var windows = timeline.windows();
-    if (windows.size() > 1) {
-      requireLater(timeline, windows.getLast(), windows.get(windows.size() - 2).extent());
-    }
     return at(timeline.extent().through().toBuilder().clearEvents().build());
   }
 
-  /** No changes link two windows, so only their times tell whether they are of one history. */
-  private static void requireLater(Timeline timeline, Timeline.Window last, Extent before) {
-    var snapshot = timeline.snapshots(last).getLast();
-    var dated = timeline.markOf(snapshot);
-    long beforeMillis = before.mark().getTimeMillis();
+  /**
+   * Returns the last position at which a restore of the newest state may begin. An object that is
+   * dated later than the end can be of the true history, and the end of an abandoned one. The
+   * restore must pass through it to find out.
+   */
+  static JournalPosition latestStart(Timeline timeline) {
+    var end = timeline.extent();
+    var last = timeline.windows().getLast();
+    long endMillis =
+        Math.max(
+            end.mark().getTimeMillis(),
+            timeline.markOf(timeline.snapshots().getLast()).getTimeMillis());
+    var later =
+        timeline.objects().stream()
+            .map(BackupObject::extent)
+            .filter(extent -> extent.mark().getTimeMillis() > endMillis)
+            .filter(extent -> !Marks.isFuture(extent.mark().getTimeMillis()))
+            .toList();
     // Earlier releases date a snapshot by the clock of any member.
-    if (!timeline.digests().isEmpty()
-        && Math.max(dated.getTimeMillis(), last.extent().mark().getTimeMillis()) < beforeMillis
-        && !Marks.isFuture(beforeMillis)) {
+    if (later.isEmpty() || timeline.digests().isEmpty()) {
+      return end.through();
+    }
+    var start = later.getFirst().after();
+    if (isBefore(later.getLast().through(), last.extent().after())) {
       throw new BackupException(
           Reason.NOT_COVERED,
           "%s is older than %s, so the cluster or a clock was set back; choose a revision with --at"
-              .formatted(last.extent().end(), before.end()));
+              .formatted(end.end(), later.getLast().end()));
     }
+    return isBefore(start, last.extent().after()) ? last.extent().after() : start;
   }
 
   /** Returns the window that has a moment, as far as names tell. */

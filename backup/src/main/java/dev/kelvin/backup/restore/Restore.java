@@ -9,6 +9,7 @@ import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.backup.repository.Timeline;
 import dev.kelvin.cli.Bytes;
 import dev.kelvin.cli.Moment;
+import dev.kelvin.proto.history.JournalPosition;
 import dev.kelvin.store.snapshot.BadSnapshotFileException;
 import java.io.IOException;
 import java.time.Instant;
@@ -70,11 +71,11 @@ public final class Restore {
 
   private RestoredStore run() throws IOException {
     if (at.isEmpty()) {
-      return run(Goal.newest(timeline));
+      return run(Goal.latestStart(timeline), Goal.newest(timeline));
     }
     var window = Goal.window(timeline, at.get());
     return switch (at.get()) {
-      case Moment.Revision(long revision) -> run(Goal.at(revision));
+      case Moment.Revision(long revision) -> run(Goal.at(revision).limit(), Goal.at(revision));
       case Moment.Time(Instant time) ->
           run(
               timeline.snapshots(window).stream()
@@ -86,10 +87,10 @@ public final class Restore {
     };
   }
 
-  private RestoredStore run(Goal goal) throws IOException {
+  private RestoredStore run(JournalPosition latestStart, Goal goal) throws IOException {
     return run(
         timeline.snapshots().stream()
-            .filter(snapshot -> !isBefore(goal.limit(), snapshot.extent().through()))
+            .filter(snapshot -> !isBefore(latestStart, snapshot.extent().through()))
             .toList(),
         (_, _) -> Optional.of(goal));
   }
@@ -154,7 +155,7 @@ public final class Restore {
       var done = store;
       store = null;
       return done;
-    } catch (BadSnapshotFileException | Chain.ForkException e) {
+    } catch (BadSnapshotFileException | MismatchException e) {
       throw new BackupException(
           Reason.DAMAGED, "from %s on: %s".formatted(snapshot.name(), e.getMessage()));
     } finally {

@@ -172,8 +172,7 @@ public final class RestoredStore implements AutoCloseable {
     witness = null;
     var there = Lineage.newBuilder().setMarkTimeMillis(live.getLastMarkTimeMillis()).build();
     if (replay.reached().equals(live.getNow().getPosition()) && !Lineages.differ(here, there)) {
-      Comparison.require(
-          "the restore from " + snapshot.name(), replay.reader().digest(), "the cluster", live);
+      Comparison.require("the restore", replay.reader().digest(), "the cluster", live);
       compared = live;
     }
   }
@@ -221,7 +220,7 @@ public final class RestoredStore implements AutoCloseable {
                 SnapshotReplay.found(part, founded.path()),
                 "the backup",
                 expected.build());
-          } catch (BadSnapshotFileException e) {
+          } catch (BadSnapshotFileException | MismatchException e) {
             throw new BackupException(Reason.DAMAGED, FileErrors.reason(e));
           }
         });

@@ -91,7 +91,7 @@ public record Verification(List<String> faults, boolean restored, Optional<Long>
               progress.accept("Reading the changes: revision " + page.getThrough().getRevision());
               return true;
             });
-      } catch (Chain.ForkException e) {
+      } catch (MismatchException e) {
         faults.add(String.valueOf(e.getMessage()));
       }
     }

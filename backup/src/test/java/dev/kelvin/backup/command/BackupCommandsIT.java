@@ -181,7 +181,7 @@ class BackupCommandsIT {
 
   @Test
   void aDiskWithoutTheHoldDoesNotContinueEither() throws Exception {
-    try (var nodes = new Nodes(directory, 1, "--max-request-bytes", "15728640")) {
+    try (var nodes = new Nodes(directory, 1)) {
       var backup = Backup.inDirectory(directory, nodes.endpoints());
       nodes.copyDiskTo(directory.resolve("copy"));
       try (var writer = new SteppedWriter(directory.resolve("target"), nodes.client)) {
@@ -189,7 +189,7 @@ class BackupCommandsIT {
         nodes.awaitMark();
         writer.upload();
       }
-      nodes.setBackTo(directory.resolve("copy"));
+      nodes.setBackTo(directory.resolve("copy"), "--max-request-bytes", "15728640");
       nodes.put("second future", "x".repeat(12 << 20));
       nodes.put("second future, too", "");
       nodes.awaitMark();

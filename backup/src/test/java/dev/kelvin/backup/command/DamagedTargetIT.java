@@ -238,7 +238,9 @@ class DamagedTargetIT {
               .orElseThrow(() -> new AssertionError("a state that never existed: " + story));
       long lastRevision = STEPS.contains(reached) ? state.revision() : state.revision() - 1;
       assertTrue(lastRevisionLeft(backup) <= lastRevision, story);
-      assertFalse(Instant.parse(json.get("time").getAsString()).isAfter(reached.time), story);
+      var next = STEPS.stream().filter(step -> step.time.isAfter(reached.time)).findFirst();
+      assertTrue(
+          Instant.parse(json.get("time").getAsString()).isBefore(next.orElseThrow().time), story);
     }
   }
 

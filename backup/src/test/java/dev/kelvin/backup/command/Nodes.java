@@ -108,13 +108,13 @@ final class Nodes implements AutoCloseable {
   }
 
   /** Starts the only node from a copy of its disk. */
-  void setBackTo(Path copy) throws Exception {
+  void setBackTo(Path copy, String... options) throws Exception {
     var node = all.getFirst();
     var data = node.storeDirectory().getParent();
     node.kill();
     node.wipe();
     Files.move(copy, data);
-    node.start().awaitReady();
+    node.start(options).awaitReady();
   }
 
   State state() {
