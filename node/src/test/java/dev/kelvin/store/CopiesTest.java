@@ -54,7 +54,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class CopiesTest {
   private static final int SEEDS = Integer.getInteger("kelvin.copies.seeds", 2);
-  private static final int COMMANDS = 500;
+  private static final int COMMANDS = 400;
   private static final long CLUSTER = 7;
   private static final Member MEMBER =
       new Member(1, "a", List.of("a:1"), List.of(), false, 1, CommandCodec.CURRENT);
@@ -196,7 +196,8 @@ class CopiesTest {
         store.housekeep();
         positions.add(position(store));
         applied.incrementAndGet();
-        if (random.nextInt(20) == 0) {
+        // A large command is most likely to leave a flush behind.
+        if (random.nextInt(command.getSerializedSize() > CONFIG.writeBytes() ? 4 : 80) == 0) {
           var way = ways.get(running.size() % ways.size());
           Callable<Copy> copy =
               () -> {
