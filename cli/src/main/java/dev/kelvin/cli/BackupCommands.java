@@ -146,6 +146,8 @@ public final class BackupCommands {
                   IDENTITY,
                   Option.value(
                       "--output", "FILE", "Writes a snapshot for kelvin server --from-snapshot."),
+                  Option.flag(
+                      "--optional", "Succeeds without a file if TARGET has no backup at all."),
                   Option.value(
                       "--bump-revision",
                       "NUMBER",

@@ -3,6 +3,7 @@ package dev.kelvin.backup.command;
 import static dev.kelvin.store.model.JournalPositions.isBefore;
 
 import dev.kelvin.backup.BackupException;
+import dev.kelvin.backup.Condition;
 import dev.kelvin.backup.Reason;
 import dev.kelvin.backup.repository.Losses;
 import dev.kelvin.backup.repository.Point;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class RestoreCommand {
   private static final String OUTPUT = "--output";
   private static final String BUMP = "--bump-revision";
+  private static final String OPTIONAL = "--optional";
 
   record Restored(
       String timeline,
@@ -69,6 +71,10 @@ final class RestoreCommand {
         || !Files.isWritable(file.resolveSibling("."))) {
       throw new UsageException(OUTPUT + ": must be a file in a writable directory, got " + file);
     }
+    if (context.given().flag(OPTIONAL) && !context.repository().hasTimelineFiles()) {
+      var none = "there is no backup in " + context.repository().target().url();
+      return context.output().success(new Condition(Reason.NO_BACKUP, none), none);
+    }
     var all = context.repository().timelines();
     var timeline = new TimelineChoice(context.repository(), context.select(all)).choose(at);
     try (var store = restore(timeline)) {
@@ -104,7 +110,7 @@ final class RestoreCommand {
   }
 
   private int toCluster() throws IOException {
-    context.options().refuse(Stream.of(BUMP), OUTPUT);
+    context.options().refuse(Stream.of(BUMP, OPTIONAL), OUTPUT);
     if (at.isEmpty()) {
       throw new UsageException(
           "--prefix needs --at TIME|REVISION; kelvin backup list shows what there is");

@@ -72,6 +72,13 @@ public record Repository(Target target, Codec codec, WorkDirectory work) {
     return list("").isEmpty();
   }
 
+  /** Whether the folder of a timeline has any file, also one that this release cannot read. */
+  public boolean hasTimelineFiles() throws IOException {
+    var names = new ArrayList<String>();
+    target.list("", (name, _) -> names.add(name));
+    return names.stream().anyMatch(name -> name.matches("[0-9a-f]{16}/.+"));
+  }
+
   private List<StoredObject> list(String folder) throws IOException {
     var objects = new ArrayList<StoredObject>();
     target.list(
