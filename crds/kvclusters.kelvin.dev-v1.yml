@@ -223,17 +223,23 @@ spec:
                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                     type: string
                   recipients:
-                    description: Public keys of age. The backups are encrypted so
-                      that each of their private keys opens them.
+                    description: 'Public keys of age. The backups are encrypted so
+                      that each of their private keys opens them. The single entry
+                      none switches encryption off. Default: the keys that the target
+                      remembers.'
                     items:
-                      pattern: ^age1[0-9a-z]+$
+                      pattern: ^(age1[0-9a-z]+|none)$
                       type: string
                     maxItems: 16
                     minItems: 1
                     type: array
+                    x-kubernetes-validations:
+                    - message: backup.recipients has public keys of age, or the single
+                        entry none
+                      rule: self.size() == 1 || !('none' in self)
                   retention:
-                    description: How far back a restore can go, for example 36h or
-                      7d (the default).
+                    description: 'How far back a restore can go, for example 36h or
+                      7d. Default: what the target remembers, or else 7d.'
                     maxLength: 16
                     pattern: ^([0-9]+d|([0-9]+[hms])+)$
                     type: string
@@ -318,8 +324,9 @@ spec:
                   no effect.
                 properties:
                   fromBackup:
-                    description: Backups to restore. An empty object means the newest
-                      state in spec.backup.target. The new cluster skips revisions,
+                    description: Backups to restore. By default, it is the newest
+                      state in spec.backup.target. Set a field such as optional, because
+                      kubectl drops a key without a value. The new cluster skips revisions,
                       so that watches of the old one start again.
                     properties:
                       at:
@@ -338,6 +345,12 @@ spec:
                         minLength: 1
                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         type: string
+                      optional:
+                        description: 'If true, the cluster starts empty when the target
+                          answers and has no backup at all. So one manifest serves
+                          the first day and the disaster. With at or timeline, a backup
+                          is always required. Default: false.'
+                        type: boolean
                       target:
                         description: 'Where the backups are. Default: spec.backup.target.'
                         properties:

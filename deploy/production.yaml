@@ -1,4 +1,5 @@
-# A cluster for production. It needs three Kubernetes nodes, and the password of its application:
+# A cluster for production. It needs three Kubernetes nodes, a bucket for its backups, and two Secrets:
+#   kubectl create secret generic bucket --from-literal AWS_ACCESS_KEY_ID=… --from-literal AWS_SECRET_ACCESS_KEY=…
 #   kubectl create secret generic shop-password --from-literal=password="$(openssl rand -hex 24)"
 apiVersion: kelvin.dev/v1alpha1
 kind: KvCluster
@@ -35,6 +36,12 @@ spec:
     - name: shop
       roles: [shop]
       passwordSecret: {name: shop-password}
+  backup:
+    # Name your own bucket. Each cluster needs a prefix of its own.
+    target: {url: s3://BUCKET/production, region: eu-central-1, secretName: bucket}
+  bootstrap:
+    # A lost cluster comes back with its newest backup. It starts empty only if the bucket answers and has none.
+    fromBackup: {optional: true}
   metrics:
     from:
     - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}

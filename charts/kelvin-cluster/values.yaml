@@ -53,7 +53,10 @@ storage:
 # auth: {enabled: true}
 # backup:
 #   target: {url: s3://backups/demo, region: eu-central-1, secretName: bucket}
-# To create the cluster from a snapshot in a volume, see docs/snapshots.md:
+# To restore the newest backup if there is one, see docs/kubernetes-backup.md:
+# bootstrap:
+#   fromBackup: {optional: true}
+# Or to create the cluster from a snapshot in a volume, see docs/snapshots.md:
 # bootstrap:
 #   fromSnapshot: {claimName: backups, path: monday.db}
 # metrics:

@@ -23,6 +23,7 @@ class BackupIT {
 
   private static final Cluster DEMO = new Cluster(SCENARIO, "demo");
   private static final String APP = "app:secret";
+  private static final String TRUSTED = "get secret demo-client-tls -o jsonpath='{.data.ca\\.crt}'";
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 
   /** Beyond this lag, the operator calls a backup failed. */
@@ -62,13 +63,18 @@ class BackupIT {
     run(APP, "del price");
     DEMO.awaitField("backup.lastTest.restored", "true");
     var past = new Cluster(OUTSIDE, "past");
+    var lost = DEMO.status().clusterId();
+    var trusted = SCENARIO.kubectl(TRUSTED);
+    var authority = dir.resolve("demo-ca.yaml");
+    SCENARIO.kubectl("get secret demo-ca-tls -o yaml > " + authority);
     long lastWriteSeconds = deleteNamespaceUnderLoad();
     past.apply(
         "{replicas: 1, storage: {ephemeral: Disk}, resources: {requests: {cpu: 100m}}, bootstrap: {fromBackup: {target: %s, at: '%s'}}}"
             .formatted(target, moment));
 
     credentials(SCENARIO, "wrong");
-    DEMO.apply(spec.formatted(1, target, ", bootstrap: {fromBackup: {}}"));
+    SCENARIO.kubectl("create -f " + authority);
+    DEMO.apply(spec.formatted(1, target, ", bootstrap: {fromBackup: {optional: true}}"));
     DEMO.awaitSaid("Stalled", "RestoreFails", "WrongCredentials");
     credentials(SCENARIO, "right-secret");
     DEMO.awaitSettled(1);
@@ -85,9 +91,20 @@ class BackupIT {
     awaitBackupOf(1_000_000_001);
 
     assertEquals("NoRisk", DEMO.status().condition("AtRisk").reason());
+    assertEquals(trusted, SCENARIO.kubectl(TRUSTED));
 
+    var empty = new Cluster(OUTSIDE, "empty");
+    empty.apply(
+        "{replicas: 1, storage: {ephemeral: Disk}, resources: {requests: {cpu: 100m}}, backup: {target: %s, testSchedule: never}}"
+            .formatted(target));
     past.awaitSettled(1);
     assertEquals("20", past.kelvin(APP, "get price --print-value-only").output().strip());
+    empty.awaitSaid("AtRisk", "EarlierBackups", "timeline " + lost);
+    Await.until(
+        "an event tells of them",
+        PATIENCE,
+        () -> empty.events("EarlierBackups"),
+        events -> !events.isEmpty());
   }
 
   private static void credentials(Scenario scenario, String secret) {

@@ -50,12 +50,15 @@ class LockedClusterIT {
   }
 
   @Test
-  void theExampleForProductionKeepsItsCaWhenItIsAppliedAgain() {
+  void theExampleForProductionStartsEmptyAndKeepsItsCaAndDataWhenItIsAppliedAgain() {
     var cluster = new Cluster(SCENARIO, "production");
     SCENARIO.kubectl("create secret generic shop-password --from-literal password=x");
-    var apply = "apply -f <(sed 's/replicas: 3/replicas: 1/' deploy/production.yaml)";
+    SCENARIO.claim("backups");
+    var apply =
+        "apply -f <(sed 's/replicas: 3/replicas: 1/; s/target: .*/target: {claimName: backups}/' deploy/production.yaml)";
     SCENARIO.kubectl(apply);
     cluster.awaitSettled(1);
+    assertTrue(cluster.events("Founded").getFirst().contains("the target has no backup"));
     var client = "exec production-0 -- env -u KELVIN_CERT -u KELVIN_KEY kelvin ";
     SCENARIO.kubectl(client + "put /shop/k v --user shop:x");
     assertRefused(client + "get /shop/k", "user name is empty");
@@ -89,5 +92,6 @@ class LockedClusterIT {
         "exec -i production-0 -- kelvin admin reset-root /dev/stdin --data-dir /var/lib/kelvin <<< new");
     cluster.awaitSettled(1);
     assertEquals("/shop/k\nv\n", SCENARIO.kubectl(client + "get /shop/k --user root:new"));
+    assertEquals("NoRisk", cluster.status().condition("AtRisk").reason());
   }
 }

@@ -93,6 +93,20 @@ final class Scenario
             .formatted(name, content));
   }
 
+  /** Creates a small volume claim. */
+  void claim(String name) {
+    kubectl(
+        """
+        apply -f - <<'END'
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata: {name: %s}
+        spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+        END
+        """
+            .formatted(name));
+  }
+
   private String command(String arguments) {
     return "kubectl --namespace %s %s".formatted(namespace, arguments);
   }

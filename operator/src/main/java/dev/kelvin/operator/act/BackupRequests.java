@@ -9,6 +9,7 @@ import dev.kelvin.operator.crd.BackupTarget;
 import dev.kelvin.operator.crd.KvBackup;
 import dev.kelvin.operator.crd.KvBackup.Phase;
 import dev.kelvin.operator.crd.KvBackup.Status;
+import dev.kelvin.operator.decide.BackupFields;
 import dev.kelvin.operator.facts.Task;
 import dev.kelvin.operator.facts.TaskRun;
 import dev.kelvin.operator.facts.WriterStatus;
@@ -115,7 +116,7 @@ public final class BackupRequests {
   private static Status progress(TaskPod pod, BackupTarget target, Instant now) {
     return switch (pod.state()) {
       case WAITING, RUNNING -> Status.withoutSnapshot(Phase.Running, pod.trouble(now));
-      case FAILED -> Status.withoutSnapshot(Phase.Failed, pod.trouble(now));
+      case FAILED -> Status.withoutSnapshot(Phase.Failed, BackupFields.ofWriter(pod.trouble(now)));
       case SUCCEEDED ->
           pod.saved()
               .map(snapshot -> Status.completed(target, snapshot))

@@ -77,6 +77,7 @@ public final class BackupTasks {
     return command("restore", Objects.requireNonNull(from.target()))
         .option("at", from.at())
         .option("timeline", from.timeline())
+        .option("optional", from.mayStartEmpty() ? true : null)
         .file(IDENTITY, from.identitySecretName(), IDENTITY)
         .option("bump-revision", SKIPPED_REVISIONS)
         .emptyDirectory(Names.SNAPSHOT, Names.SNAPSHOT_PATH)

@@ -195,7 +195,8 @@ public final class Effective {
                     from.timeline(),
                     Optional.ofNullable(from.identitySecretName())
                         .or(() -> backup().map(Backup::identitySecretName))
-                        .orElse(null)));
+                        .orElse(null),
+                    from.optional()));
   }
 
   public Optional<FromEtcd> fromEtcd() {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
+import io.fabric8.generator.annotation.ValidationRule;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,8 @@ public record Backup(
     @JsonPropertyDescription("Time zone of the schedules, for example Europe/Berlin. Default: UTC.")
         @Size(min = 1, max = 64)
         @Nullable String timeZone,
-    @JsonPropertyDescription("How far back a restore can go, for example 36h or 7d (the default).")
+    @JsonPropertyDescription(
+            "How far back a restore can go, for example 36h or 7d. Default: what the target remembers, or else 7d.")
         @Size(max = 16)
         @Pattern("^([0-9]+d|([0-9]+[hms])+)$")
         @Nullable String retention,
@@ -33,9 +35,12 @@ public record Backup(
         @Size(min = 1, max = 128)
         @Nullable String testSchedule,
     @JsonPropertyDescription(
-            "Public keys of age. The backups are encrypted so that each of their private keys opens them.")
+            "Public keys of age. The backups are encrypted so that each of their private keys opens them. The single entry none switches encryption off. Default: the keys that the target remembers.")
         @Size(min = 1, max = 16)
-        @Nullable List<@Pattern("^age1[0-9a-z]+$") String> recipients,
+        @ValidationRule(
+            value = "self.size() == 1 || !('none' in self)",
+            message = "backup.recipients has public keys of age, or the single entry none")
+        @Nullable List<@Pattern("^(age1[0-9a-z]+|none)$") String> recipients,
     @JsonPropertyDescription(
             "Secret with a private key of age, under the key identity. Without it, the test of an encrypted backup checks only that it is complete and undamaged.")
         @Size(min = 1, max = 253)

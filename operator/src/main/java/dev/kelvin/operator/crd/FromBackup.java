@@ -31,4 +31,18 @@ public record FromBackup(
             "Secret with the private key of age for encrypted backups, under the key identity. Default: spec.backup.identitySecretName.")
         @Size(min = 1, max = 253)
         @Pattern(Auth.SECRET)
-        @Nullable String identitySecretName) {}
+        @Nullable String identitySecretName,
+    @JsonPropertyDescription(
+            "If true, the cluster starts empty when the target answers and has no backup at all. So one manifest serves the first day and the disaster. With at or timeline, a backup is always required. Default: false.")
+        @Nullable Boolean optional) {
+
+  /** Whether it names a moment or a timeline, and so does not mean the newest state. */
+  public boolean pinned() {
+    return at != null || timeline != null;
+  }
+
+  /** Whether a target without any backup means that the cluster starts empty. */
+  public boolean mayStartEmpty() {
+    return Boolean.TRUE.equals(optional) && !pinned();
+  }
+}

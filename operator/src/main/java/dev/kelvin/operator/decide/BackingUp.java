@@ -42,7 +42,7 @@ public final class BackingUp implements Concern {
     return started(tasks).isPresent() && trouble(tasks).isEmpty();
   }
 
-  private static Optional<WriterStatus> started(Tasks tasks) {
+  static Optional<WriterStatus> started(Tasks tasks) {
     return tasks
         .backups()
         .writer()
@@ -62,7 +62,7 @@ public final class BackingUp implements Concern {
     return tasks
         .trouble(Task.BACKUP)
         .or(() -> started(tasks).flatMap(BackingUp::failure))
-        .map(why -> new Trouble(FAILS, "the backup fails: " + why));
+        .map(why -> new Trouble(FAILS, "the backup fails: " + BackupFields.ofWriter(why)));
   }
 
   private static Optional<String> failure(WriterStatus writer) {
@@ -82,7 +82,11 @@ public final class BackingUp implements Concern {
         .tasks()
         .backups()
         .restoreFailure()
-        .map(why -> new Trouble(RESTORE_FAILS, "the backup cannot be restored: " + why));
+        .map(
+            why ->
+                new Trouble(
+                    RESTORE_FAILS,
+                    "the backup cannot be restored: " + BackupFields.ofRestore(why)));
   }
 
   static Optional<Trouble> leftover(View view) {
@@ -90,7 +94,7 @@ public final class BackingUp implements Concern {
       return Optional.empty();
     }
     return switch (view.facts().tasks().backups().leftover()) {
-      case HARMLESS -> Optional.empty();
+      case HARMLESS, PROVISION -> Optional.empty();
       case NOT_RESTORED ->
           Optional.of(
               new Trouble(

@@ -164,12 +164,25 @@ final class FoundingOnce implements Concern {
     if (lacksSnapshot(view, founder)) {
       return renew(founder);
     }
-    return Authentication.beforeFounding(view)
-        .or(
-            () ->
-                Optional.of(
-                    new Step.Bootstrap(
-                        founder.ordinal(), founding, view.wanted().founding().isPresent())));
+    boolean wanted = view.wanted().founding().isPresent();
+    boolean noBackup = view.facts().tasks().backups().podsWithoutBackup().contains(founder.uid());
+    if (wanted && noBackup && !hasWantedTemplate(view)) {
+      return View.wait(
+          "PodsStarting",
+          "%s may have looked for backups in another target than the spec names now",
+          view.pod(founder.ordinal()));
+    }
+    var step = new Step.Bootstrap(founder.ordinal(), founding, wanted && !noBackup);
+    return Authentication.beforeFounding(view).or(() -> Optional.of(step));
+  }
+
+  /** Only then was a pod that is not outdated built from the present spec. */
+  private static boolean hasWantedTemplate(View view) {
+    var children = view.wanted().founding().orElseThrow().children();
+    return view.facts()
+        .statefulSet()
+        .filter(set -> set.settled() && set.children().equals(children))
+        .isPresent();
   }
 
   /**

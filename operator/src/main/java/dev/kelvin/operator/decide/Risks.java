@@ -36,7 +36,8 @@ final class Risks {
     BackingUp.snapshotsOnly(view).ifPresent(risks::add);
     FormatSwitch.risk(view).ifPresent(risks::add);
     Migrating.risk(view).ifPresent(risks::add);
-    UnusedSnapshot.trouble(view).ifPresent(risks::add);
+    UnusedSnapshot.risk(view).ifPresent(risks::add);
+    UnrelatedBackups.risk(view).ifPresent(risks::add);
     return risks.isEmpty()
         ? new Condition(Condition.Type.AT_RISK, false, "NoRisk", "no risk is known")
         : new Condition(

@@ -1,6 +1,7 @@
 package dev.kelvin.operator.decide;
 
 import dev.kelvin.operator.decide.Alarms.Trouble;
+import dev.kelvin.operator.facts.Backups.Leftover;
 import dev.kelvin.operator.facts.NodeStatus;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -29,7 +30,16 @@ final class UnusedSnapshot implements Concern {
         : Optional.empty();
   }
 
-  static Optional<Trouble> trouble(View view) {
+  /** A provision for the loss of the data has nothing to do while the volumes have them. */
+  static Optional<Trouble> risk(View view) {
+    return isProvision(view) ? Optional.empty() : trouble(view);
+  }
+
+  private static boolean isProvision(View view) {
+    return view.facts().tasks().backups().leftover() == Leftover.PROVISION;
+  }
+
+  private static Optional<Trouble> trouble(View view) {
     var left =
         view.facts().claims().stream()
             .filter(claim -> claim.inherited() && !claim.deleting())
@@ -44,7 +54,11 @@ final class UnusedSnapshot implements Concern {
     return Optional.of(
         new Trouble(
             REASON,
-            "the snapshot was not used, because an earlier KvCluster has left the volume claims %s. To go on with their data, remove spec.bootstrap. To restore, create a KvCluster with another name; to restore under this one, save a snapshot of the present data, which is otherwise lost, then delete the KvCluster and all its volume claims, and create it again"
-                .formatted(String.join(", ", left))));
+            "the snapshot was not used, because an earlier KvCluster has left the volume claims %s. To go on with their data, %s. To restore, create a KvCluster with another name; to restore under this one, save a snapshot of the present data, which is otherwise lost, then delete the KvCluster and all its volume claims, and create it again"
+                .formatted(
+                    String.join(", ", left),
+                    isProvision(view)
+                        ? "bring the other volumes back, or set spec.recovery"
+                        : "remove spec.bootstrap")));
   }
 }

@@ -1,6 +1,7 @@
 package dev.kelvin.operator.facts;
 
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -11,6 +12,7 @@ import org.jspecify.annotations.NullMarked;
  * @param restoring whether the first pod is restoring a backup
  * @param restored the state that it has restored, as long as this pod exists
  * @param restoreFailure why it cannot
+ * @param podsWithoutBackup the UIDs of the pods whose optional restore has found no backup
  */
 @NullMarked
 public record Backups(
@@ -19,6 +21,7 @@ public record Backups(
     boolean restoring,
     Optional<WriterStatus.Point> restored,
     Optional<String> restoreFailure,
+    Set<String> podsWithoutBackup,
     Leftover leftover) {
   public static final Backups NONE =
       new Backups(
@@ -27,12 +30,15 @@ public record Backups(
           false,
           Optional.empty(),
           Optional.empty(),
+          Set.of(),
           Leftover.HARMLESS);
 
   /** What {@code spec.bootstrap.fromBackup} means once the cluster is founded. */
   public enum Leftover {
-    /** It is not there, or would bring the newest state back. */
+    /** It is not there, or has done what it asks for. */
     HARMLESS,
+    /** It brings the newest state of the cluster's own target back if the cluster is lost. */
+    PROVISION,
     /** It asks for data that the cluster has not got. */
     NOT_RESTORED,
     /** It names a moment or a timeline. */

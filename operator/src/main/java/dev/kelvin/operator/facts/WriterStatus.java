@@ -17,7 +17,9 @@ public record WriterStatus(
     @Nullable List<Span> gaps,
     @Nullable List<Snapshot> snapshots,
     @Nullable String nextSnapshot,
-    @Nullable TestRestore lastTest) {
+    @Nullable TestRestore lastTest,
+    @Nullable List<Timeline> unrelatedTimelines,
+    boolean restored) {
 
   /** Of more snapshots, the writer lists only the newest. */
   public static final int MAX_SNAPSHOTS = 100;
@@ -29,6 +31,9 @@ public record WriterStatus(
   public record Point(long revision, String time) {}
 
   public record Span(Point from, Point to) {}
+
+  /** The backups of another cluster in the same target. */
+  public record Timeline(String timeline, Point to) {}
 
   public record Snapshot(String name, String timeline, long revision, String time, long bytes) {}
 

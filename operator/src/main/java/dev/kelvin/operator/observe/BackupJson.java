@@ -25,6 +25,12 @@ final class BackupJson {
     }
   }
 
+  static boolean hasReason(@Nullable String text, String reason) {
+    return read(text, JsonNode.class)
+        .filter(json -> json.path("reason").asText().equals(reason))
+        .isPresent();
+  }
+
   /** The result of a command that has failed, in words. */
   static Optional<String> failure(@Nullable String text) {
     return read(text, JsonNode.class)

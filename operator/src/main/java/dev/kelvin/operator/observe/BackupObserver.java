@@ -6,6 +6,7 @@ import dev.kelvin.operator.children.BackupTasks;
 import dev.kelvin.operator.children.Effective;
 import dev.kelvin.operator.children.Names;
 import dev.kelvin.operator.children.TaskBuilder;
+import dev.kelvin.operator.crd.Backup;
 import dev.kelvin.operator.crd.FromBackup;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.facts.Backups;
@@ -13,6 +14,7 @@ import dev.kelvin.operator.facts.Backups.Leftover;
 import dev.kelvin.operator.facts.TaskRun;
 import dev.kelvin.operator.facts.WriterStatus;
 import io.fabric8.kubernetes.api.model.ContainerState;
+import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
@@ -20,6 +22,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Observes the writer of one cluster's backups, and its restore. Not thread-safe. */
@@ -39,7 +44,9 @@ final class BackupObserver {
           null,
           null,
           null,
-          null);
+          null,
+          null,
+          false);
 
   private record Heard(String podUid, WriterStatus status, Instant time) {}
 
@@ -48,12 +55,7 @@ final class BackupObserver {
   Backups look(TaskBuilder builder, Optional<TaskPod> writer, List<Pod> nodes, Instant now)
       throws InterruptedException {
     var effective = Effective.of(builder.cluster());
-    var restore =
-        nodes.stream()
-            .filter(node -> node.getStatus() != null && !node.isMarkedForDeletion())
-            .flatMap(node -> node.getStatus().getInitContainerStatuses().stream())
-            .filter(container -> container.getName().equals(Names.RESTORE))
-            .findFirst();
+    var restore = nodes.stream().flatMap(node -> restore(node).stream()).findFirst();
     boolean restoring =
         restore.map(ContainerStatus::getState).map(ContainerState::getRunning).isPresent();
     var end = restore.filter(_ -> !restoring).flatMap(Troubles::lastEnd);
@@ -69,28 +71,53 @@ final class BackupObserver {
         effective.backup().map(backup -> backup.target().location()),
         writer.isPresent() ? ask(writer.get(), now) : Optional.empty(),
         restoring,
-        success.flatMap(ended -> BackupJson.read(ended.getMessage(), WriterStatus.Point.class)),
+        success
+            .filter(ended -> !foundNoBackup(ended))
+            .flatMap(ended -> BackupJson.read(ended.getMessage(), WriterStatus.Point.class)),
         failure,
+        podsWithoutBackup(nodes),
         effective
             .fromBackup()
             .map(from -> leftover(builder.cluster(), from))
             .orElse(Leftover.HARMLESS));
   }
 
-  /** A running cluster can get the field for its own target, as a provision for its loss. */
+  private static Optional<ContainerStatus> restore(Pod node) {
+    return Stream.ofNullable(node.getStatus())
+        .filter(_ -> !node.isMarkedForDeletion())
+        .flatMap(status -> status.getInitContainerStatuses().stream())
+        .filter(container -> container.getName().equals(Names.RESTORE))
+        .findFirst();
+  }
+
+  /** Only an optional restore succeeds with this reason. */
+  private static boolean foundNoBackup(ContainerStateTerminated end) {
+    return end.getExitCode() == 0 && BackupJson.hasReason(end.getMessage(), "NoBackup");
+  }
+
+  private static Set<String> podsWithoutBackup(List<Pod> nodes) {
+    return nodes.stream()
+        .filter(
+            node ->
+                restore(node)
+                    .map(ContainerStatus::getState)
+                    .map(ContainerState::getTerminated)
+                    .filter(BackupObserver::foundNoBackup)
+                    .isPresent())
+        .map(node -> node.getMetadata().getUid())
+        .collect(Collectors.toSet());
+  }
+
   private static Leftover leftover(KvCluster cluster, FromBackup from) {
-    boolean pinned = from.at() != null || from.timeline() != null;
-    if (cluster.getStatus() != null && cluster.getStatus().restored() != null) {
-      return pinned ? Leftover.PINNED : Leftover.HARMLESS;
+    boolean restored = cluster.getStatus() != null && cluster.getStatus().restored() != null;
+    if (from.pinned()) {
+      return restored ? Leftover.PINNED : Leftover.NOT_RESTORED;
     }
-    boolean provision =
-        !pinned
-            && cluster.getMetadata().getGeneration() > 1
-            && Effective.of(cluster)
-                .backup()
-                .filter(backup -> backup.target().equals(from.target()))
-                .isPresent();
-    return provision ? Leftover.HARMLESS : Leftover.NOT_RESTORED;
+    var ownTarget = Effective.of(cluster).backup().map(Backup::target);
+    if (ownTarget.equals(Optional.ofNullable(from.target()))) {
+      return Leftover.PROVISION;
+    }
+    return restored || from.mayStartEmpty() ? Leftover.HARMLESS : Leftover.NOT_RESTORED;
   }
 
   private Optional<WriterStatus> ask(TaskPod writer, Instant now) throws InterruptedException {

@@ -136,7 +136,8 @@ public record Story(String reason, String message, boolean warning) {
   private static Story founded(Wanted wanted, String pod, Founding founding, boolean snapshot) {
     var cluster = Records.hex(founding.clusterId());
     if (!snapshot) {
-      return normal("Founded", "%s founds cluster %s", pod, cluster);
+      var why = wanted.founding().isPresent() ? " empty, because the target has no backup" : "";
+      return normal("Founded", "%s founds cluster %s%s", pod, cluster, why);
     }
     var message = "%s founds cluster %s from the snapshot";
     return wanted.founding().filter(Wanted.FromSnapshot::bumped).isPresent()

@@ -8,6 +8,8 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BackupTasksTest {
   private static TaskObject writer(String spec) {
@@ -47,6 +49,37 @@ class BackupTasksTest {
     assertTrue(
         arguments("{replicas: 1, tls: {secretName: own}, backup: {target: {claimName: b}}}")
             .contains("--endpoints=https://demo-0.demo-peers.shop.svc:2379"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {optional: true} | true
+          {optional: false} | false
+          {} | false
+          {optional: true, at: '5'} | false
+          {optional: true, timeline: 00000000000000a1} | false
+          """)
+  void onlyTheNewestStateCanBeOptional(String fromBackup, boolean optional) {
+    var cluster =
+        Built.cluster(
+            "{backup: {target: {claimName: b}}, bootstrap: {fromBackup: %s}}"
+                .formatted(fromBackup));
+    var effective = Effective.of(cluster);
+    var restore = BackupTasks.restore(effective.fromBackup().orElseThrow());
+    assertEquals(
+        optional, restore.container("c", "i", effective).getArgs().contains("--optional=true"));
+  }
+
+  @Test
+  void theTargetKeepsWhatTheSpecDoesNotName() {
+    var arguments = arguments("{backup: {target: {claimName: b}}}");
+    assertTrue(arguments.stream().noneMatch(one -> one.matches("--(retention|recipient).*")));
+    assertTrue(
+        arguments("{backup: {target: {claimName: b}, recipients: [none]}}")
+            .contains("--recipient=none"));
   }
 
   @Test

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kelvin.operator.facts.Backups;
 import dev.kelvin.operator.facts.Founding;
 import dev.kelvin.operator.facts.NodeStatus.State;
 import dev.kelvin.operator.facts.Tls;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** A cluster that is to be founded from a snapshot, and one that was. */
@@ -34,6 +36,17 @@ class SnapshotFoundingTest {
     return given;
   }
 
+  private static Backups withoutBackup(String podUid) {
+    return new Backups(
+        Optional.empty(),
+        Optional.empty(),
+        false,
+        Optional.empty(),
+        Optional.empty(),
+        Set.of(podUid),
+        Backups.Leftover.PROVISION);
+  }
+
   @Test
   void aSinglePodIsCreatedWithTheSnapshotMounted() {
     var given = unfounded();
@@ -51,6 +64,17 @@ class SnapshotFoundingTest {
   @Test
   void theRecordedNodeIsBootstrappedFromTheSnapshot() {
     assertEquals(new Step.Bootstrap(0, FRESH, true), recorded().step());
+  }
+
+  @Test
+  void theClusterStartsEmptyOnlyIfItsFounderHasFoundNoBackupInThePresentTarget() {
+    var given = recorded();
+    given.backups = withoutBackup("pod-1");
+    assertEquals(new Step.Bootstrap(0, FRESH, true), given.step());
+    given.backups = withoutBackup("pod-0");
+    assertEquals(new Step.Bootstrap(0, FRESH, false), given.step());
+    given.outdated(0);
+    assertInstanceOf(Step.DeletePod.class, given.step());
   }
 
   @Test

@@ -30,6 +30,13 @@ class ModelClusterTest {
   }
 
   @Test
+  void aClusterStartsEmptyOnlyIfTheTargetInItsSpecHasNoBackup() {
+    for (long seed = -1; seed > -200; seed--) {
+      Scenario.withOptionalRestore(seed).run();
+    }
+  }
+
+  @Test
   void everySpecIsReachedOrWaitedForWithoutDataLoss() {
     Long replay = Long.getLong("kelvin.operator.seed");
     if (replay != null) {

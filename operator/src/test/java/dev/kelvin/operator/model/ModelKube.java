@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * What Kubernetes keeps and does for one cluster: the resource with its status, the StatefulSet and
@@ -77,6 +78,9 @@ final class ModelKube {
   Certificates certificates;
 
   final ModelAuth auth;
+
+  /** Whether a template has an optional restore from a target without backups. */
+  Predicate<String> hasEmptyTarget = _ -> false;
 
   private int authorities;
   private int uids;
@@ -148,6 +152,7 @@ final class ModelKube {
     }
     var pod = new ModelPod(ordinal, uid(), set.revision, disk, random.nextInt(4));
     pod.tls = set.tls;
+    pod.withoutBackup = set.snapshot && hasEmptyTarget.test(set.children);
     pods.put(ordinal, pod);
   }
 

@@ -5,6 +5,7 @@ import dev.kelvin.operator.decide.Decision;
 import dev.kelvin.operator.decide.Step;
 import dev.kelvin.operator.decide.Step.ClaimId;
 import dev.kelvin.operator.facts.Answer;
+import dev.kelvin.operator.facts.Backups;
 import dev.kelvin.operator.facts.Claim;
 import dev.kelvin.operator.facts.Facts;
 import dev.kelvin.operator.facts.Founding;
@@ -24,6 +25,7 @@ import dev.kelvin.operator.model.Disk.Config;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -56,7 +58,8 @@ final class ModelOperator {
       List<Claim> claims,
       Tls tls,
       int authority,
-      ModelKube.Certificates certificates) {}
+      ModelKube.Certificates certificates,
+      Tasks tasks) {}
 
   private final ModelKube kube;
   private final ModelRaft raft;
@@ -173,7 +176,28 @@ final class ModelOperator {
             .toList(),
         tls(),
         kube.authority,
-        kube.certificates);
+        kube.certificates,
+        tasks());
+  }
+
+  private Tasks tasks() {
+    var withoutBackup =
+        kube.pods.values().stream()
+            .filter(p -> p.withoutBackup && p.startsIn < 0)
+            .map(p -> p.uid)
+            .collect(Collectors.toSet());
+    return new Tasks(
+        Map.of(),
+        Map.of(),
+        Optional.empty(),
+        new Backups(
+            Optional.empty(),
+            Optional.empty(),
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            withoutBackup,
+            Backups.Leftover.HARMLESS));
   }
 
   private Tls tls() {
@@ -273,7 +297,7 @@ final class ModelOperator {
         tls(seen, pods),
         kube.auth.facts(seen.status.auth(), led && !late),
         kube.id(),
-        Tasks.NONE);
+        seen.tasks);
   }
 
   private List<Refusal> refusals(Wanted wanted) {
@@ -438,7 +462,12 @@ final class ModelOperator {
         case Step.MarkFounding(var founding, boolean set, var claims) ->
             mark(founding, set, claims, interrupted);
         case Step.Bootstrap(int ordinal, var founding, boolean snapshot) ->
-            raft.bootstrap(node(ordinal), founding.clusterId(), founding.incarnation(), snapshot);
+            raft.bootstrap(
+                node(ordinal),
+                founding.clusterId(),
+                founding.incarnation(),
+                snapshot,
+                cache.wanted.founding());
         case Step.Join(int ordinal, _, _) -> raft.join(node(ordinal));
         case Step.Promote(long cluster, long member) -> raft.promote(cluster, member);
         case Step.Remove(long cluster, long member, _, _) -> raft.remove(cluster, member);

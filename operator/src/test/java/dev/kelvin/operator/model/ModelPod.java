@@ -15,6 +15,9 @@ final class ModelPod {
   /** What is mounted; of no meaning without TLS. */
   ModelKube.Certificates certificates;
 
+  /** Its restore is optional, and finds no backup. */
+  boolean withoutBackup;
+
   boolean leaderLabel;
   boolean deleting;
 

@@ -1,6 +1,7 @@
 package dev.kelvin.operator.model;
 
 import dev.kelvin.operator.facts.NodeStatus;
+import dev.kelvin.operator.facts.Wanted;
 import dev.kelvin.operator.model.Disk.Config;
 import dev.kelvin.operator.model.Disk.Entry;
 import dev.kelvin.operator.model.Disk.Peer;
@@ -307,7 +308,14 @@ final class ModelRaft {
 
   // What the care service is asked.
 
-  void bootstrap(ModelPod pod, long cluster, long incarnation, boolean snapshot) throws Refused {
+  /** The last argument is the origin in the spec that the operator has read. */
+  void bootstrap(
+      ModelPod pod,
+      long cluster,
+      long incarnation,
+      boolean snapshot,
+      Optional<Wanted.FromSnapshot> wanted)
+      throws Refused {
     if (!pod.running || pod.disk.incarnation != incarnation) {
       throw new Refused("another incarnation");
     }
@@ -321,12 +329,14 @@ final class ModelRaft {
       throw new Refused("joins");
     }
     Checks.check(
-        snapshot == kube.wanted.founding().isPresent(),
+        snapshot
+            ? wanted.isPresent()
+            : wanted.map(Wanted.FromSnapshot::children).stream().allMatch(kube.hasEmptyTarget),
         "founds a cluster %s the snapshot",
         snapshot ? "from" : "without");
     if (!snapshot) {
       found(pod, cluster);
-    } else if (!pod.revision.contains("snapshot")) {
+    } else if (!pod.revision.contains("snapshot") || pod.withoutBackup) {
       throw new Refused("there is no such file");
     } else if (pod.restoring == 0) {
       pod.restoring = 1 + kube.random.nextInt(4);

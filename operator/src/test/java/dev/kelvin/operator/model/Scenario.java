@@ -1,5 +1,6 @@
 package dev.kelvin.operator.model;
 
+import dev.kelvin.operator.decide.Decide;
 import dev.kelvin.operator.decide.Decision;
 import dev.kelvin.operator.decide.Step;
 import dev.kelvin.operator.facts.Facts;
@@ -50,10 +51,20 @@ final class Scenario {
   private int sinceSpec;
 
   Scenario(long seed, BiFunction<Facts, Instant, Decision> decide) {
+    // By a source of its own: the lives of old seeds stay what they were.
+    this(seed, decide, new Random(~seed).nextInt(4) == 0);
+  }
+
+  /** A life in which each template names another target, and every other target has no backup. */
+  static Scenario withOptionalRestore(long seed) {
+    var scenario = new Scenario(seed, Decide::decide, true);
+    scenario.kube.hasEmptyTarget = template -> (template.hashCode() + seed) % 2 == 0;
+    return scenario;
+  }
+
+  private Scenario(long seed, BiFunction<Facts, Instant, Decision> decide, boolean snapshot) {
     this.seed = seed;
     this.random = new Random(seed);
-    // By a source of its own: the lives of old seeds stay what they were.
-    boolean snapshot = new Random(~seed).nextInt(4) == 0;
     this.kube = new ModelKube(random, first(random, snapshot), new ModelAuth(seed));
     this.raft = new ModelRaft(kube);
     this.operator = new ModelOperator(raft, decide);
