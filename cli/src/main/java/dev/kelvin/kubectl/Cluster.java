@@ -80,11 +80,15 @@ record Cluster(Kubectl kubectl, Tree resource) {
     return condition.text("reason") + ": " + condition.text("message");
   }
 
-  /** What the operator does, or waits for. */
+  /** What the operator does or waits for, and what is wrong meanwhile. */
   String progress() {
-    return isObserved()
-        ? resource.condition(is("Progressing") ? "Progressing" : "Ready").text("message")
-        : "waiting for the operator";
+    if (!isObserved()) {
+      return "waiting for the operator";
+    }
+    var progress = resource.condition(is("Progressing") ? "Progressing" : "Ready").text("message");
+    return is("Degraded") && !progress.contains(resource.condition("Degraded").text("message"))
+        ? progress + "; " + explain("Degraded")
+        : progress;
   }
 
   boolean losesDataWithItsPod() {

@@ -50,6 +50,17 @@ final class RestoreCommand {
     return Exit.OK;
   }
 
+  /**
+   * The operator marks a claim before a node puts data on it. One of its own claims without the
+   * mark is what a failed restore has left.
+   */
+  private static boolean mayHaveData(Tree claim) {
+    var manager = claim.at("metadata.labels").field("app.kubernetes.io/managed-by").text();
+    return !manager.equals("kelvin-operator")
+        || !claim.at("metadata.annotations").field("kelvin.dev/founding").text().isEmpty()
+        || claim.has("spec.dataSourceRef");
+  }
+
   private static void requireUnused(String name, Kubectl kubectl) {
     if (kubectl.find(Cluster.TYPE, name).isPresent()) {
       throw new FailedException(
@@ -57,6 +68,7 @@ final class RestoreCommand {
     }
     var claims =
         kubectl.list("persistentvolumeclaims", "").stream()
+            .filter(RestoreCommand::mayHaveData)
             .map(Tree::name)
             .filter(claim -> claim.matches("data-" + Pattern.quote(name) + "-[0-9]+"))
             .toList();

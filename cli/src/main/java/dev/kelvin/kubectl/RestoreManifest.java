@@ -73,6 +73,7 @@ final class RestoreManifest {
       spec.addProperty("replicas", given.integer(REPLICAS.name()));
     }
     if (!name.equals(source.name())) {
+      new Placement(source, name).adapt(new Tree(spec).at("pod"));
       var owned = ONLY_FOR_THE_ORIGINAL.stream().filter(source.resource()::has).toList();
       session.say(
           "%s does not take over from %s: %s"

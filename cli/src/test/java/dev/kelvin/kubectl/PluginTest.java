@@ -194,6 +194,46 @@ class PluginTest {
   }
 
   @Test
+  void theRulesOfACopyPlaceTheCopy() throws IOException {
+    var rules =
+        """
+        affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [
+          {labelSelector: {matchLabels: {'app.kubernetes.io/name': kelvin, 'app.kubernetes.io/instance': %s}}},
+          {labelSelector: {matchLabels: {'app.kubernetes.io/instance': noisy, tier: batch}}}]}},
+        topologySpreadConstraints: [{labelSelector: {matchExpressions: [{key: '%s', operator: In, values: [%s]}]}}]
+        """;
+    var pod = ", pod: {labels: {tier: store}, " + rules.formatted("demo", "tier", "store") + "}";
+    answer(DEMO, cluster("demo", BACKUP + pod, READY));
+    run(0, "restore copy --from demo --dry-run");
+    assertEquals(
+        Tree.parse("{" + rules.formatted("copy", "app.kubernetes.io/instance", "copy") + "}"),
+        Tree.parse(out).at("spec.pod"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"other, 0", "kelvin.dev/founding, 1"})
+  void onlyAClaimWithDataIsInTheWayOfARestore(String annotation, int exit) throws IOException {
+    answer(
+        "get persistentvolumeclaims",
+        "{items: [{metadata: {name: data-copy-0, labels: {'app.kubernetes.io/managed-by': kelvin-operator}, annotations: {'%s': 'c1/d1'}}}]}"
+            .formatted(annotation));
+    run(exit, "restore copy --from demo --dry-run");
+  }
+
+  @Test
+  void aRestoreThatWaitsSaysWhatIsWrong() throws IOException {
+    var copy =
+        cluster(
+            "copy",
+            "tls: {}",
+            "conditions: [{type: Progressing, status: 'True', message: 'waiting for copy-0'}, {type: Degraded, status: 'True', reason: PodsNotRunning, message: Unschedulable}]");
+    answer("create", copy);
+    answer(COPY + ".next", copy);
+    run(1, "restore copy --from demo --timeout 1ms");
+    assertHas(err, "waiting for copy-0; PodsNotRunning: Unschedulable");
+  }
+
+  @Test
   void aLostClusterComesBackFromItsManifestWithItsTarget() throws IOException {
     answer("create", "{kind: Secret}\n" + cluster("lost", BACKUP, READY));
     run(0, "restore lost -f lost.yaml --dry-run");

@@ -78,22 +78,17 @@ class PluginIT {
   private static void createCluster() {
     Kubernetes.get().withOperator();
     SCENARIO.secret("shop", "{password: shop-secret}");
-    SCENARIO.kubectl(
-        """
-        apply -f - <<'END'
-        apiVersion: v1
-        kind: PersistentVolumeClaim
-        metadata: {name: backups}
-        spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
-        END
-        """);
+    SCENARIO.claim("backups");
     DEMO.apply(
         """
         {replicas: 1, tls: {}, backup: {target: {claimName: backups}, testSchedule: never},
           auth: {roles: [{name: shop, permissions: [{access: readwrite, prefix: /shop/}]}],
             users: [{name: shop, roles: [shop], passwordSecret: {name: shop}}]},
           resources: {requests: {cpu: 100m}},
-          pod: {terminationGracePeriodSeconds: 10, env: [{name: LICENCE, value: env-secret}]}}
+          pod: {terminationGracePeriodSeconds: 10, env: [{name: LICENCE, value: env-secret}],
+            affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{
+              topologyKey: kubernetes.io/hostname,
+              labelSelector: {matchLabels: {app.kubernetes.io/name: kelvin, app.kubernetes.io/instance: demo}}}]}}}}
         """);
     DEMO.awaitSettled(1);
   }
