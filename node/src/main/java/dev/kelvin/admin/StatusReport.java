@@ -103,6 +103,8 @@ public final class StatusReport {
         .setClusterFormat(Journals.clusterFormat(group.store().journal()))
         .setMigration(group.store().journal().getMigration())
         .addAllAncestors(cluster.ancestors());
+    var holds = HoldReport.of(group.store(), System.currentTimeMillis());
+    said.addAllHolds(holds.holds()).setHoldsSuspended(holds.suspended());
     cluster.members().forEach(m -> said.addMembers(AdminMessages.member(m, raft)));
     group
         .store()

@@ -168,6 +168,12 @@ public interface Reader {
   /** Reads only memory. */
   JournalState journal();
 
+  /** Whether this member keeps compacted events for backups. Reads only memory. */
+  boolean holdsHistory();
+
+  /** Returns the revision of the last compaction whose rows are all removed. */
+  long physicallyCompacted();
+
   /** Returns the current position, without a time. Reads only memory. */
   HistoryStatus historyStatus();
 

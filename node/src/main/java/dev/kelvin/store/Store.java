@@ -124,7 +124,7 @@ public final class Store implements StateMachine, Reader {
     return Math.max(0, live.meta().compact());
   }
 
-  /** Returns the revision of the last compaction whose rows are all removed. */
+  @Override
   public long physicallyCompacted() {
     return live.physicallyCompacted();
   }
@@ -232,6 +232,11 @@ public final class Store implements StateMachine, Reader {
 
   Provenance provenance() {
     return read(source -> ProvenanceRow.decode(source.get(ProvenanceRow.KEY)));
+  }
+
+  @Override
+  public boolean holdsHistory() {
+    return holding;
   }
 
   /** Sets whether this member keeps compacted events for backups. */

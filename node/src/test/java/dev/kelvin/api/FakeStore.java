@@ -368,6 +368,16 @@ public final class FakeStore implements Reader {
   }
 
   @Override
+  public boolean holdsHistory() {
+    return true;
+  }
+
+  @Override
+  public long physicallyCompacted() {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
   public HistoryStatus historyStatus() {
     throw new UnsupportedOperationException();
   }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.proto.etcdserverpb.CompactionRequest;
@@ -13,6 +14,8 @@ import dev.kelvin.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import dev.kelvin.proto.history.HistoryGrpc;
+import dev.kelvin.proto.history.HoldRequest;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -46,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MetricsIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final int PUTS = 200;
+  private static final String INSECURE = "--insecure-skip-tls-verify";
 
   @TempDir static Path dir;
 
@@ -232,6 +236,33 @@ class MetricsIT {
 
   @Test
   @Order(6)
+  void aHoldShowsInMetricsAndStatus() throws Exception {
+    var header = asked.status().getHeader();
+    var channel = asked.kv().getChannel();
+    var hold = HoldRequest.newBuilder().setClusterId(header.getClusterId()).setName("nightly");
+    long held = HistoryGrpc.newBlockingStub(channel).hold(hold.build()).getRevision();
+    Kv.put(asked, "after", "1");
+    Kv.put(asked, "after", "2");
+
+    var scrape = Scrape.of(asked);
+    assertEquals(1, scrape.sum("kelvin_holds"));
+    assertEquals(held, scrape.sum("kelvin_hold_revision", "nightly"));
+    assertEquals(2, scrape.sum("kelvin_hold_lag_revisions", "nightly"));
+    double ageSeconds = scrape.sum("kelvin_hold_age_seconds", "nightly");
+    assertTrue(ageSeconds > 0 && ageSeconds < LIMIT.toSeconds(), ageSeconds + " s");
+    assertEquals(0, scrape.sum("kelvin_hold_broken") + scrape.sum("kelvin_holds_suspended"));
+
+    var kelvin = KelvinCommand.of(asked);
+    var node = "--node=https://" + asked.peerAddress();
+    var text = kelvin.ok("admin", "status", node, INSECURE);
+    assertTrue(text.contains("nightly at revision " + held + ", behind by 2 revisions"), text);
+    var json = JsonParser.parseString(kelvin.ok("admin", "status", node, INSECURE, "--json"));
+    var shown = json.getAsJsonObject().getAsJsonArray("holds").get(0).getAsJsonObject();
+    assertEquals(2, shown.get("lagRevisions").getAsLong());
+  }
+
+  @Test
+  @Order(7)
   void membersAreMeasuredFromBothEndsAndADeadOneShows() throws Exception {
     var dead = cluster.leader();
     var witness = cluster.nodes.stream().filter(n -> n != dead).findFirst().orElseThrow();

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kelvin.admin.HoldReport;
 import dev.kelvin.auth.Users;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.care.SwitchFormatRequest;
@@ -222,9 +223,12 @@ class JournalTest {
     store.whenRemoved(3, physical::complete);
     assertTrue(physical.getNow(false));
     assertEquals(3, response(ChangesResponse.class, changes(first)).getRecordsCount());
+    assertFalse(HoldReport.of(store, 0).holds().getFirst().getBroken());
     store.holdHistory(false);
     housekeep();
     assertEquals(GONE, changes(first));
+    assertTrue(HoldReport.of(store, 0).suspended());
+    assertTrue(HoldReport.of(store, 0).holds().getFirst().getBroken());
 
     var second = hold();
     feed.run(Feed.grant(5, 60));

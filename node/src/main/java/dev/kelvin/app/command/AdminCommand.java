@@ -1,5 +1,7 @@
 package dev.kelvin.app.command;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.util.JsonFormat;
 import dev.kelvin.app.options.Address;
 import dev.kelvin.app.options.LoginOptionParser;
 import dev.kelvin.app.options.OptionParser;
@@ -20,6 +22,7 @@ import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.proto.care.BootstrapRequest;
 import dev.kelvin.proto.care.CareGrpc;
 import dev.kelvin.proto.care.CareGrpc.CareBlockingStub;
+import dev.kelvin.proto.care.HoldStatus;
 import dev.kelvin.proto.care.JoinRequest;
 import dev.kelvin.proto.care.LeaveRequest;
 import dev.kelvin.proto.care.LogLevelRequest;
@@ -72,6 +75,7 @@ final class AdminCommand {
           "--peer-token-file",
           "FILE",
           "As for kelvin server, in place of --user. Default: KELVIN_PEER_TOKEN_FILE.");
+  private static final Option JSON = Option.flag("--json", "Prints the status as JSON.");
   private static final long DEADLINE_SECONDS = 40;
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -134,7 +138,12 @@ final class AdminCommand {
             task.parameters,
             (given, console) -> ParsedCommandLine.exit(new AdminCommand(console).run(task, given)),
             task.help)
-        .with(task == Task.RECOVER ? new Option[] {NODE, BUMP} : new Option[] {NODE})
+        .with(
+            switch (task) {
+              case STATUS -> new Option[] {NODE, JSON};
+              case RECOVER -> new Option[] {NODE, BUMP};
+              default -> new Option[] {NODE};
+            })
         .with(TlsOptions.ALL.toArray(Option[]::new))
         .with(UserOptions.ALL.toArray(Option[]::new))
         .with(DATA_DIR, TOKEN_FILE);
@@ -228,7 +237,14 @@ final class AdminCommand {
   private void carryOut(Task task, Given given, CareBlockingStub node) {
     var parameters = given.parameters();
     switch (task) {
-      case STATUS -> show(node.status(StatusRequest.getDefaultInstance()));
+      case STATUS -> {
+        var status = node.status(StatusRequest.getDefaultInstance());
+        if (given.flag(JSON.name())) {
+          out.println(json(status));
+        } else {
+          show(status);
+        }
+      }
       case BOOTSTRAP -> {
         var found = node.status(StatusRequest.getDefaultInstance());
         // A node that is alone in its cluster has created it already, for example at its start.
@@ -381,8 +397,31 @@ final class AdminCommand {
     for (var alarm : status.getAlarmsList()) {
       out.printf("alarm        %s of %016x%n", alarm.getType(), alarm.getMemberId());
     }
+    status.getHoldsList().forEach(this::show);
+    if (status.getHoldsSuspended()) {
+      out.println("holds        suspended: the store takes half of its quota or of its disk");
+    }
     out.printf("version      %s%n", status.getVersion());
     show(status.getMembersList());
+  }
+
+  private void show(HoldStatus hold) {
+    out.printf(
+        "hold         %s at revision %d, behind by %d revisions and %d records, renewed %d s ago%s%n",
+        hold.getName(),
+        hold.getRevision(),
+        hold.getLagRevisions(),
+        hold.getLagRecords(),
+        hold.getAgeMillis() / 1000,
+        hold.getBroken() ? ": broken, this member has removed changes after it" : "");
+  }
+
+  private static String json(StatusResponse status) {
+    try {
+      return JsonFormat.printer().alwaysPrintFieldsWithNoPresence().print(status);
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("a status has no field of the type Any", e);
+    }
   }
 
   private void show(MembersResponse response) {

@@ -4,6 +4,7 @@ import static dev.kelvin.app.metrics.Exposition.Type.COUNTER;
 import static dev.kelvin.app.metrics.Exposition.Type.GAUGE;
 import static dev.kelvin.app.metrics.Exposition.Type.HISTOGRAM;
 
+import dev.kelvin.admin.HoldReport;
 import dev.kelvin.api.EtcdVersion;
 import dev.kelvin.api.cache.TcpServers;
 import dev.kelvin.api.check.LeaseQuota;
@@ -98,6 +99,7 @@ public class Metrics {
 
   private void member(Exposition page, LocalMember member) {
     store(page, member.reader());
+    HoldMetrics.write(page, HoldReport.of(member.reader(), System.currentTimeMillis()));
     watches(page, member.watches());
     replica(page, member.metrics());
     disk(page, member.metrics());

@@ -1,0 +1,42 @@
+package dev.kelvin.admin;
+
+import dev.kelvin.proto.care.HoldStatus;
+import dev.kelvin.proto.history.HoldRequest;
+import dev.kelvin.store.Reader;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What a member keeps for backups, for its status and its metrics.
+ *
+ * @param suspended whether it has holds, and no room for the compacted events that they ask for
+ */
+@NullMarked
+public record HoldReport(List<HoldStatus> holds, boolean suspended) {
+  /** Reads only memory. */
+  public static HoldReport of(Reader store, long nowMillis) {
+    // In this order, a hold that has just moved on does not look broken.
+    long removed = store.physicallyCompacted();
+    var journal = store.journal();
+    long revision = store.revision();
+    var holds =
+        journal.getHoldsList().stream()
+            .sorted(Comparator.comparing(HoldRequest::getName))
+            .map(
+                hold -> {
+                  var position = hold.getPosition();
+                  return HoldStatus.newBuilder()
+                      .setName(hold.getName())
+                      .setRevision(position.getRevision())
+                      .setSequence(position.getSequence())
+                      .setLagRevisions(revision - position.getRevision())
+                      .setLagRecords(journal.getSequence() - position.getSequence())
+                      .setAgeMillis(Math.max(0, nowMillis - hold.getTimeMillis()))
+                      .setBroken(position.getRevision() < removed)
+                      .build();
+                })
+            .toList();
+    return new HoldReport(holds, !holds.isEmpty() && !store.holdsHistory());
+  }
+}
