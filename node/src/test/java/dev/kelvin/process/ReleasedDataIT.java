@@ -13,6 +13,7 @@ import dev.kelvin.checker.client.TokenHeader;
 import dev.kelvin.checker.process.FreePorts;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.checker.process.Place;
+import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.etcdserverpb.AuthGrpc;
 import dev.kelvin.proto.etcdserverpb.AuthenticateRequest;
 import dev.kelvin.proto.etcdserverpb.HashKVRequest;
@@ -50,11 +51,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * What each release stored, opened by this build: three members of one cluster (the first was
- * stopped, the others killed), a snapshot, and what that release answered for them.
+ * stopped, the others killed), its snapshots, and what that release answered for them.
  */
 @Tag("beside-others")
 @ParameterizedClass
-@CsvSource({"8a728fc, false", "577604eb, true"})
+@CsvSource({
+  "8a728fc, false, 1, snapshot.db",
+  "577604eb, true, 1, snapshot.db",
+  "4eead354, true, 2, snapshot.db snapshot-etcd.db"
+})
 @Tag("slow")
 class ReleasedDataIT {
   /** Next to those of the members, which their data name: whoever listens here may use them. */
@@ -67,6 +72,12 @@ class ReleasedDataIT {
 
   @Parameter(1)
   boolean withUsers;
+
+  @Parameter(2)
+  int clusterFormat;
+
+  @Parameter(3)
+  String snapshots;
 
   @TempDir Path dir;
 
@@ -120,10 +131,12 @@ class ReleasedDataIT {
   }
 
   @Test
-  void aClusterIsFoundedFromItsSnapshot() throws Exception {
-    try (var node = new NodeProcess(dir, "founded")) {
-      node.start("--bootstrap", "--from-snapshot", dir.resolve("snapshot.db").toString());
-      holdsEverything(node.awaitReady());
+  void aClusterIsFoundedFromEachSnapshot() throws Exception {
+    for (var snapshot : snapshots.split(" ")) {
+      try (var node = new NodeProcess(dir, "founded-from-" + snapshot)) {
+        node.start("--bootstrap", "--from-snapshot", dir.resolve(snapshot).toString());
+        holdsEverything(node.awaitReady());
+      }
     }
   }
 
@@ -131,6 +144,8 @@ class ReleasedDataIT {
     var facts = json("facts.json").getAsJsonObject();
     long earlier = facts.get("at").getAsLong();
     long compacted = facts.get("compacted").getAsLong();
+    assertEquals(
+        clusterFormat, node.care().status(StatusRequest.getDefaultInstance()).getClusterFormat());
     assertEquals(expectedKeys("now.json"), keys(node, 0));
     assertEquals(expectedKeys("at.json"), keys(node, earlier));
 
@@ -159,6 +174,12 @@ class ReleasedDataIT {
       assertEquals(1, app.range(Kv.range("app/config/1")).getCount());
       assertRefused("etcdserver: permission denied", () -> app.range(Kv.range("session/1")));
       assertRefused("etcdserver: user name is empty", () -> node.kv().range(Kv.range("session/1")));
+    }
+    if (release.equals("4eead354")) {
+      var reader = Logins.with(Logins.token(node, "reader", "third-reader"), node.kv());
+      var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("third/stays")).build();
+      assertEquals(1, reader.range(Kv.range("third/stays")).getCount());
+      assertRefused("etcdserver: permission denied", () -> reader.put(put));
     }
   }
 

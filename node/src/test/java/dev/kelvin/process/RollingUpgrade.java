@@ -2,10 +2,12 @@ package dev.kelvin.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
+import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.etcdserverpb.CompactionRequest;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseGrantRequest;
@@ -13,6 +15,7 @@ import dev.kelvin.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kelvin.proto.etcdserverpb.MemberUpdateRequest;
 import dev.kelvin.proto.etcdserverpb.MoveLeaderRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,29 +25,34 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Clusters of an earlier release and of this build at once. Not one of {@code *IT}: it builds that
  * release from its commit, which takes a while, so {@code make compatibility} runs it.
  */
 class RollingUpgrade {
-  private static final String LAST = "577604eb";
-  private static final String RELEASE = System.getProperty("kelvin.upgrade.from", LAST);
+  private static final String FIRST = "8a728fc";
+  private static final String SECOND = "577604eb";
+  private static final String LAST = "4eead354";
   private static final String LEASED = "leased";
   private static final String[] SMALL_LOG = {
     "--log-segment-size", "1MiB", "--log-retention-size", "2MiB"
   };
 
-  private static Path released;
-
   @TempDir Path dir;
 
-  @BeforeAll
-  static void build() throws Exception {
-    released = launcher(RELEASE);
+  static Stream<String> releases() {
+    return Stream.of(System.getProperty("kelvin.upgrade.from", LAST).split(","));
+  }
+
+  static Stream<String> releasesWithUsers() {
+    return releases().filter(release -> !release.equals(FIRST));
   }
 
   private static Path launcher(String commit) throws Exception {
@@ -58,8 +66,10 @@ class RollingUpgrade {
     return Path.of(checkout, "bin", "kelvin");
   }
 
-  @Test
-  void aClusterIsUpgradedAndDowngradedNodeByNodeUnderLoad() throws Exception {
+  @ParameterizedTest
+  @MethodSource("releases")
+  void aClusterIsUpgradedAndDowngradedNodeByNodeUnderLoad(String release) throws Exception {
+    var released = launcher(release);
     try (var cluster = LocalCluster.startDistant(released, dir)) {
       var nodes = cluster.nodes;
       long lease = grant(nodes.getFirst(), 10);
@@ -123,8 +133,10 @@ class RollingUpgrade {
     return revision;
   }
 
-  @Test
-  void aMemberThatWasAwayGetsItsSnapshotFromTheOtherRelease() throws Exception {
+  @ParameterizedTest
+  @MethodSource("releases")
+  void aMemberThatWasAwayGetsItsSnapshotFromTheOtherRelease(String release) throws Exception {
+    var released = launcher(release);
     try (var cluster = LocalCluster.start(released, dir, SMALL_LOG)) {
       var upgraded = leaderLast(cluster).getFirst();
       catchUpBySnapshot(cluster, upgraded, NodeProcess.KELVIN);
@@ -137,14 +149,19 @@ class RollingUpgrade {
     }
   }
 
-  @Test
-  void aLockedClusterTakesTokensAndForwardedChangesAtEveryStep() throws Exception {
-    var withUsers = launcher(LAST);
-    try (var cluster = LocalCluster.start(withUsers, dir)) {
+  @ParameterizedTest
+  @MethodSource("releasesWithUsers")
+  void aLockedClusterTakesTokensAndForwardedChangesAtEveryStep(String release) throws Exception {
+    var released = launcher(release);
+    try (var cluster = LocalCluster.start(released, dir)) {
       var first = KelvinCommand.of(cluster.nodes.getFirst());
       first.ok("user", "add", "root:secret");
+      first.ok("role", "add", "app");
+      first.ok("role", "grant-permission", "app", "readwrite", "app");
+      first.ok("user", "add", "app:secret");
+      first.ok("user", "grant-role", "app", "app");
       first.ok("auth", "enable");
-      for (var build : List.of(NodeProcess.KELVIN, withUsers)) {
+      for (var build : List.of(NodeProcess.KELVIN, released)) {
         for (var node : cluster.nodes) {
           node.stop();
           node.runs(build).start().awaitReady();
@@ -152,8 +169,23 @@ class RollingUpgrade {
               "a token that all members take",
               Duration.ofSeconds(20),
               () -> allTakeTheTokenOf(node, cluster));
+          aUserKeepsItsRights(node, cluster);
         }
       }
+      var status = cluster.nodes.getFirst().care().status(StatusRequest.getDefaultInstance());
+      assertEquals(release.equals(LAST), status.getClusterFormat() == 2);
+    }
+  }
+
+  private static void aUserKeepsItsRights(NodeProcess node, LocalCluster cluster) {
+    var token = Logins.token(node, "app", "secret");
+    var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("app")).build();
+    long revision = Logins.with(token, node.kv()).put(put).getHeader().getRevision();
+    for (var each : cluster.nodes) {
+      var kv = Logins.with(token, each.kv());
+      assertEquals(revision, kv.range(Kv.range("app")).getKvs(0).getModRevision());
+      var refusal = assertThrows(StatusRuntimeException.class, () -> kv.range(Kv.range("k")));
+      assertEquals(Status.Code.PERMISSION_DENIED, refusal.getStatus().getCode());
     }
   }
 
@@ -173,8 +205,12 @@ class RollingUpgrade {
     }
   }
 
-  @Test
-  void theFormatIsSwitchedOnlyWhenAllMembersCanFollow() throws Exception {
+  /** Only these releases lack format 2. */
+  @ParameterizedTest
+  @ValueSource(strings = {FIRST, SECOND})
+  @Tag("release")
+  void theFormatIsSwitchedOnlyWhenAllMembersCanFollow(String release) throws Exception {
+    var released = launcher(release);
     try (var cluster = LocalCluster.start(released, dir);
         var late = new NodeProcess(dir, "late")) {
       var first = cluster.nodes.getFirst();
@@ -204,8 +240,10 @@ class RollingUpgrade {
   }
 
   /** This build writes such a deletion in a way of its own. */
-  @Test
-  void keysThatALargeCommandDeletedStayDeletedAfterADowngrade() throws Exception {
+  @ParameterizedTest
+  @MethodSource("releases")
+  void keysThatALargeCommandDeletedStayDeletedAfterADowngrade(String release) throws Exception {
+    var released = launcher(release);
     try (var node = new NodeProcess(dir, "n1")) {
       node.start("--bootstrap", "--cluster-format=1").awaitReady();
       for (int i = 0; i < 20; i++) {
