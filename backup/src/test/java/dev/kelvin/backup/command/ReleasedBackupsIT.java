@@ -83,6 +83,9 @@ class ReleasedBackupsIT {
     var result = other.ok("restore", "--optional", "--output=" + other.restoredFile());
     assertEquals("NoBackup", result.get("reason").getAsString());
     assertFalse(Files.exists(other.restoredFile()));
+    var timeline = Files.createDirectory(dir.resolve("other/00000000000000a1"));
+    Files.createFile(timeline.resolve("of-a-later-release"));
+    other.restoreFails("NoBackup", "no backup", "--optional");
   }
 
   private static Backup backup(String target) {
