@@ -79,9 +79,10 @@ compatibility: jdk ## upgrades a cluster of the last release to this build, and 
 
 soak: sim chaos differential fuzz ## runs sim, chaos, differential, fuzz, the long forms of other tests, and the upgrades from older releases
 	$(RUN_TESTS) -pl backup,operator -am verify '-Dkelvin.test.tags=any() | none()' \
-	  -Dtest=RandomNetworkTest,DurableLogTest,FullDiskTest,ModelClusterTest \
+	  -Dtest=CopiesTest,RandomNetworkTest,DurableLogTest,FullDiskTest,ModelClusterTest \
 	  -Draft.seeds=$(SEEDS) -Dkelvin.log.seeds=$(SEEDS) -Dkelvin.operator.seeds=$(SEEDS) \
-	  -Dit.test=EtcdctlToolsIT,PlannedChangesIT,RollingUpgrade,FullMemoryIT,BackupFaultsIT \
+	  -Dit.test=EtcdctlToolsIT,PlannedChangesIT,RollingUpgrade,FullMemoryIT,BackupFaultsIT,DamagedTargetIT \
+	  -Dkelvin.copies.seeds=100 -Dkelvin.damage.seeds=1000 \
 	  -Dkelvin.stops=10 -Dkelvin.upgrade.from=8a728fc,577604eb -Dkelvin.outage.seconds=60
 	@$(MAKE) --no-print-directory e2e TEST=OperatorFaultsIT,ManyClustersIT,ApiServerIT,ApiServerMigrationIT,ThreeNodesIT \
 	  E2E_OPTIONS='"-Dkelvin.test.tags=any() | none()" -Dkelvin.migration.objects=10000 -Dkelvin.check.rate=100'

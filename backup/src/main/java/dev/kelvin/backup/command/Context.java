@@ -20,7 +20,7 @@ record Context(Options options, Session session, Output output, Repository repos
 
   /** Those of the timelines that {@code --timeline} allows. */
   List<Timeline> select(List<Timeline> all) throws IOException {
-    if (all.isEmpty() && !repository.isEmpty()) {
+    if (all.isEmpty() && repository.hasDigests()) {
       throw new BackupException(
           Reason.DAMAGED,
           repository.target().url()

@@ -42,7 +42,7 @@ final class TargetCommands {
 
   static int list(Context context) throws IOException {
     var all = context.repository().timelines();
-    if (all.isEmpty() && context.repository().isEmpty()) {
+    if (all.isEmpty() && !context.repository().hasDigests()) {
       return context
           .output()
           .success(

@@ -67,16 +67,15 @@ public record Repository(Target target, Codec codec, WorkDirectory work) {
     return Timeline.of(id, list(id + "/"));
   }
 
-  /** Whether the target has no trace of a backup. */
-  public boolean isEmpty() throws IOException {
-    return list("").isEmpty();
-  }
-
   /** Whether the folder of a timeline has any file, also one that this release cannot read. */
   public boolean hasTimelineFiles() throws IOException {
     var names = new ArrayList<String>();
     target.list("", (name, _) -> names.add(name));
     return names.stream().anyMatch(name -> name.matches("[0-9a-f]{16}/.+"));
+  }
+
+  public boolean hasDigests() throws IOException {
+    return list("").stream().anyMatch(DigestObject.class::isInstance);
   }
 
   private List<StoredObject> list(String folder) throws IOException {
