@@ -278,6 +278,9 @@ class ReconfigurationIT {
           "kelvin: 2 of 3 voters answer, a quorum: nothing to recover from",
           () -> survivor.care().recover(recover));
       cluster.nodes.get(2).kill();
+      var saved = KelvinCommand.of(survivor).run("snapshot", "save", dir + "/last.db");
+      assertEquals(0, saved.exit(), saved.err());
+      assertTrue(saved.err().contains("its snapshot can lack acknowledged writes"), saved.err());
       StatusResponse after = survivor.care().recover(recover);
       assertEquals(99, after.getClusterId());
       assertEquals(List.of(before.getClusterId()), after.getAncestorsList());

@@ -152,6 +152,31 @@ class EtcdServerTest {
     assertEquals(SnapshotService.JOINING.text(), status.getDescription());
   }
 
+  @Test
+  void aSnapshotObeysWhatWasCommittedButNotYetApplied() throws Exception {
+    var maintenance = MaintenanceGrpc.newBlockingStub(channel);
+    maintenance.status(StatusRequest.getDefaultInstance());
+    node.replica.holdBack = true;
+    var end = begin(MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance());
+    // On the same connection, so behind it.
+    maintenance.status(StatusRequest.getDefaultInstance());
+
+    node.store.auth = Users.rootAndAnn();
+    node.replica.release();
+
+    var status = end.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    assertEquals("etcdserver: user name is empty", status.getDescription());
+  }
+
+  @Test
+  void aMemberThatCannotCatchUpWithItsLeaderGivesNoSnapshot() throws Exception {
+    node.replica.failure = Failure.TIMEOUT;
+    var status =
+        begin(MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance())
+            .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    assertEquals("etcdserver: request timed out", status.getDescription());
+  }
+
   /** jetcd begins such a watch again, unless the error is "no leader". */
   @Test
   void aWatchWhoseExpiredTokenCannotBeCheckedIsUnavailable() throws Exception {

@@ -8,6 +8,7 @@ import dev.kelvin.api.etcd.stream.SnapshotCall;
 import dev.kelvin.api.etcd.wire.Call;
 import dev.kelvin.api.etcd.wire.Callers;
 import dev.kelvin.api.etcd.wire.EventLoops;
+import dev.kelvin.api.etcd.wire.RequestParser;
 import dev.kelvin.api.etcd.wire.Statuses;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
@@ -198,7 +199,8 @@ public final class SnapshotService implements AutoCloseable {
     @Override
     public void onMessage(byte[] message) {
       try {
-        withDigest = isNative && NativeSnapshotRequest.parseFrom(message).getDigest();
+        withDigest =
+            isNative && RequestParser.parse(NativeSnapshotRequest.parser(), message).getDigest();
       } catch (InvalidProtocolBufferException e) {
         // Whatever else a client sends counts as an empty request.
       }
