@@ -71,7 +71,19 @@ final class RestoreCommand {
         || !Files.isWritable(file.resolveSibling("."))) {
       throw new UsageException(OUTPUT + ": must be a file in a writable directory, got " + file);
     }
+    var identity = context.options().text("--identity");
+    if (identity.isPresent()
+        && Files.exists(file)
+        && Files.isSameFile(file, Path.of(identity.get()))) {
+      throw new UsageException(OUTPUT + ": would replace the secret key " + file);
+    }
     if (context.given().flag(OPTIONAL) && !context.repository().hasTimelineFiles()) {
+      var near = context.repository().anyObjectName();
+      if (near.isPresent()) {
+        throw new UsageException(
+            "%s has no backup of its own, but it has %s; name the directory or prefix that has the folders of the timelines"
+                .formatted(context.repository().target().url(), near.get()));
+      }
       var none = "there is no backup in " + context.repository().target().url();
       return context.output().success(new Condition(Reason.NO_BACKUP, none), none);
     }

@@ -2,6 +2,7 @@ package dev.kelvin.backup.command;
 
 import dev.kelvin.backup.repository.DigestObject;
 import dev.kelvin.backup.repository.SnapshotSummary;
+import dev.kelvin.backup.repository.TargetSettings.Memory;
 import dev.kelvin.backup.repository.Timeline;
 import dev.kelvin.backup.restore.TimelineChoice;
 import dev.kelvin.backup.writer.BackupWriter;
@@ -25,30 +26,36 @@ final class WriteCommands {
       // The listing also names a fault of the target better than a large upload would.
       var timeline = repository.timeline(Timeline.idOf(status.getClusterId()));
       cluster.requireNotBehind(timeline);
-      settings.applyTo(repository, context.given().flag("--remember"), context.output()::note);
+      settings.chooseRecipients(repository, context.output()::note);
       var snapshot =
           new SnapshotSaver(repository, cluster, context.output()::note)
               .save(timeline, DigestObject.Occasion.SINGLE, context.session()::progress)
               .snapshot();
-      if (timeline.objects().isEmpty()) {
-        var others =
-            new TimelineChoice(repository, repository.timelines()).unrelatedTo(timeline.id());
-        if (!others.isEmpty()) {
-          context
-              .output()
-              .note(
-                  "the target also has backups of other clusters, so a restore needs --timeline: "
-                      + TimelineChoice.describe(others));
-        }
+      var others =
+          new TimelineChoice(repository, repository.timelines()).unrelatedTo(timeline.id());
+      if (timeline.objects().isEmpty() && !others.isEmpty()) {
+        context
+            .output()
+            .note(
+                "the target also has backups of other clusters, so a restore needs --timeline: "
+                    + TimelineChoice.describe(others));
       }
+      var unasked = others.isEmpty() ? Memory.WHAT_IS_NEW : Memory.NOTHING;
+      settings.remember(
+          repository,
+          context.given().flag("--remember") ? Memory.ALL : unasked,
+          context.output()::note);
       Cluster.formatAdvice(status).ifPresent(context.output()::note);
       return context
           .output()
           .success(
               SnapshotSummary.of(snapshot),
-              "Saved %s in timeline %s, %s"
+              "Saved %s in timeline %s, %s, %s"
                   .formatted(
-                      snapshot.extent().end(), snapshot.timeline(), Bytes.size(snapshot.bytes())));
+                      snapshot.extent().end(),
+                      snapshot.timeline(),
+                      Bytes.size(snapshot.bytes()),
+                      snapshot.encrypted() ? "encrypted" : "not encrypted"));
     }
   }
 

@@ -69,9 +69,26 @@ public record Repository(Target target, Codec codec, WorkDirectory work) {
 
   /** Whether the folder of a timeline has any file, also one that this release cannot read. */
   public boolean hasTimelineFiles() throws IOException {
+    return names("").stream().anyMatch(name -> name.matches("[0-9a-f]{16}/.+"));
+  }
+
+  /** Returns the name of a file that looks like an object of a backup, at any depth. */
+  public Optional<String> anyObjectName() throws IOException {
+    return names("").stream()
+        .filter(name -> name.matches("(.*/)?(full|changes)/[^/]*\\.v\\d+\\.[^/]*"))
+        .findFirst();
+  }
+
+  /** Lists only the folder of the object. */
+  public boolean has(BackupObject object) throws IOException {
+    var name = object.name();
+    return names(name.substring(0, name.lastIndexOf('/') + 1)).contains(name);
+  }
+
+  private List<String> names(String folder) throws IOException {
     var names = new ArrayList<String>();
-    target.list("", (name, _) -> names.add(name));
-    return names.stream().anyMatch(name -> name.matches("[0-9a-f]{16}/.+"));
+    target.list(folder, (name, _) -> names.add(name));
+    return names;
   }
 
   public boolean hasDigests() throws IOException {

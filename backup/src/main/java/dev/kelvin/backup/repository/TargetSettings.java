@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -60,43 +61,62 @@ public record TargetSettings(@Nullable List<String> recipients, @Nullable Long r
         retentionMillis == null ? others.retentionMillis : retentionMillis);
   }
 
-  /**
-   * Decides for whom a command with these options encrypts, and has the target remember the options
-   * that are new to it.
-   *
-   * @param replace whether the options also replace those that the target remembers
-   */
-  public void applyTo(Repository repository, boolean replace, Consumer<String> notes)
-      throws IOException {
-    var before = read(repository);
-    var keys = or(before).recipients;
-    if (keys == null && isEncrypted(repository)) {
+  /** Decides for whom a command with these options encrypts. */
+  public void chooseRecipients(Repository repository, Consumer<String> notes) throws IOException {
+    var chosen = or(read(repository));
+    if (chosen.recipients == null && isEncrypted(repository)) {
       throw new UsageException(
           "the backups in this target are encrypted; give --recipient KEY, or --recipient none for plain ones");
     }
-    repository.codec().encryptFor(or(before).recipientsOrNone());
-    if (recipients == null && keys != null && !keys.isEmpty()) {
+    repository.codec().encryptFor(chosen.recipientsOrNone());
+    if (recipients == null && !chosen.recipientsOrNone().isEmpty()) {
       notes.accept("writing encrypted, for the recipients that the target remembers");
     }
-    if (recipients != null
-        && before.recipients != null
-        && !Codec.fingerprint(recipients).equals(Codec.fingerprint(before.recipients))) {
+  }
+
+  /** Which of a command's options a target remembers. */
+  public enum Memory {
+    /** The target also has the backups of a stranger, whose settings these may be. */
+    NOTHING,
+    WHAT_IS_NEW,
+    ALL
+  }
+
+  /** Has the target remember these options. */
+  public void remember(Repository repository, Memory memory, Consumer<String> notes)
+      throws IOException {
+    var before = read(repository);
+    var after =
+        switch (memory) {
+          case NOTHING -> before;
+          case WHAT_IS_NEW -> before.or(this);
+          case ALL -> or(before);
+        };
+    if (memory == Memory.NOTHING && !or(before).equals(before)) {
       notes.accept(
-          replace
-              ? "the recipients of the target change; keep the earlier secret keys until their backups have expired"
-              : "the target remembers other recipients, and keeps their last snapshot; --remember changes them");
+          "the target also has backups of other clusters, so it does not remember these options; kelvin backup save --remember changes its settings");
+    } else if (recipients != null && !hasRecipientsOf(after)) {
+      notes.accept(
+          "the target remembers other recipients, and keeps their last snapshot; --remember changes them");
+    } else if (before.recipients != null && !before.hasRecipientsOf(after)) {
+      notes.accept(
+          "the recipients of the target change; keep the earlier secret keys until their backups have expired");
     }
-    var after = replace ? or(before) : before.or(this);
     if (!after.equals(before)) {
       repository.writeText(NAME, JsonOutput.of(after));
     }
   }
 
+  private boolean hasRecipientsOf(TargetSettings other) {
+    return Codec.fingerprint(recipientsOrNone())
+        .equals(Codec.fingerprint(other.recipientsOrNone()));
+  }
+
   private static boolean isEncrypted(Repository repository) throws IOException {
-    return repository.timelines().stream()
-        .flatMap(timeline -> timeline.snapshots().stream())
-        .reduce((_, later) -> later)
-        .filter(BackupObject::encrypted)
-        .isPresent();
+    var objects =
+        repository.timelines().stream().flatMap(timeline -> timeline.objects().stream()).toList();
+    return Stream.of(BackupObject.Kind.SNAPSHOT, BackupObject.Kind.PART)
+        .flatMap(kind -> objects.reversed().stream().filter(any -> any.kind() == kind).limit(1))
+        .anyMatch(BackupObject::encrypted);
   }
 }

@@ -59,7 +59,11 @@ public final class Restore {
     boolean byTime = at.filter(Moment.Time.class::isInstance).isPresent();
     var usable = byTime ? timeline.without(timeline.misdated()) : timeline;
     if (usable.snapshots().isEmpty()) {
-      throw new BackupException(Reason.DAMAGED, "timeline " + timeline.id() + " has no snapshot");
+      throw new BackupException(
+          Reason.DAMAGED,
+          "timeline "
+              + timeline.id()
+              + " has no snapshot; if its cluster still runs, take one with kelvin backup save");
     }
     return new Restore(repository, usable, at, progress, faults).run();
   }

@@ -60,7 +60,8 @@ public final class BackupWriter {
             onTimeline(WriterState.Task.UPKEEP, (_, catalog) -> upkeep.tidyIfDue(catalog)));
     Thread.ofPlatform().daemon().name("upkeep").start(() -> repeat(UPKEEP_INTERVAL, jobs));
 
-    var follower = new Follower(repository, state, hold, policy);
+    var watch = new TargetWatch(repository, state, policy.settings());
+    var follower = new Follower(repository, state, hold, policy, watch);
     var changes =
         new RepeatedTask(
             WriterState.Task.CHANGES,

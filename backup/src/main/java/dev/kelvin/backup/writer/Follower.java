@@ -26,16 +26,18 @@ final class Follower {
   private final WriterState state;
   private final Hold hold;
   private final Policy policy;
+  private final TargetWatch watch;
   private Optional<ChangeStream> stream = Optional.empty();
 
   /** The timeline that has its first snapshot, if the writer takes only snapshots. */
   private String begunId = "";
 
-  Follower(Repository repository, WriterState state, Hold hold, Policy policy) {
+  Follower(Repository repository, WriterState state, Hold hold, Policy policy, TargetWatch watch) {
     this.repository = repository;
     this.state = state;
     this.hold = hold;
     this.policy = policy;
+    this.watch = watch;
   }
 
   /**
@@ -49,6 +51,10 @@ final class Follower {
       if (current.isEmpty()) {
         hold.stay();
         current = connect(cluster);
+      }
+      var catalog = state.catalog();
+      if (catalog.isPresent()) {
+        watch.lookIfDue(catalog.get());
       }
       if (current.isPresent()) {
         catchUp(cluster, current.get(), last);
@@ -114,7 +120,7 @@ final class Follower {
     var advice = Cluster.formatAdvice(status).filter(_ -> policy.continuous());
     if (policy.continuous() && advice.isEmpty()) {
       var changes = resume(cluster, status, catalog, prepare(cluster, catalog));
-      state.survey(repository, catalog);
+      watch.begin(catalog);
       return Optional.of(changes);
     }
     hold.drop();
@@ -122,7 +128,7 @@ final class Follower {
       if (prepare(cluster, catalog).snapshots().isEmpty()) {
         Upkeep.saveSnapshot(cluster, repository, catalog, state, Occasion.SINGLE);
       }
-      state.survey(repository, catalog);
+      watch.begin(catalog);
       begunId = catalog.id();
     }
     var mode =
@@ -136,7 +142,7 @@ final class Follower {
   private Timeline prepare(Cluster cluster, Catalog catalog) throws IOException {
     var timeline = catalog.refresh();
     cluster.requireNotBehind(timeline);
-    policy.settings().applyTo(repository, true, state::logOnce);
+    watch.chooseRecipients();
     return timeline;
   }
 

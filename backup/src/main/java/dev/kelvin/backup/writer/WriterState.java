@@ -102,8 +102,8 @@ final class WriterState {
     }
   }
 
-  /** Looks at the other timelines in the target. */
-  void survey(Repository repository, Catalog own) throws IOException {
+  /** Looks at the other timelines in the target, and returns the unrelated ones. */
+  List<Timeline> survey(Repository repository, Catalog own) throws IOException {
     var timelines = new TimelineChoice(repository, repository.timelines());
     var others = timelines.unrelatedTo(own.id());
     if (!others.isEmpty()) {
@@ -121,6 +121,7 @@ final class WriterState {
                           other.id(), other.span().from(), other.span().to()))
               .toList();
     }
+    return others;
   }
 
   /** Lets tests and pruning work on a timeline to which nothing can be written yet. */

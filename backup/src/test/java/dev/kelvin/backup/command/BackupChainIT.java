@@ -444,6 +444,49 @@ class BackupChainIT {
   }
 
   @Test
+  void aRunningWriterFollowsANewKeyAndRefillsAnEmptiedTarget() throws Exception {
+    var key = directory.resolve("late");
+    try (var writer = writer()) {
+      backup.ok("save", "--recipient=" + newIdentity("late"));
+      writer.lookAtTarget();
+      var plain = backup.files(".zst");
+      writeParts(writer, 2);
+      assertEquals(plain, backup.files(".zst"));
+
+      for (var file : backup.files("")) {
+        if (Files.isRegularFile(file)) {
+          Files.delete(file);
+        }
+      }
+      writeParts(writer, 1);
+      backup.fails("InvalidOption", "give --recipient", "save");
+      writer.lookAtTarget();
+      var last = writeParts(writer, 1);
+
+      assertEquals(last, backup.restore("--identity=" + key));
+      backup.ok("save");
+      assertEquals(List.of(), backup.files(".zst"));
+      backup.fails(
+          "InvalidOption", "secret key", "restore", "--identity=" + key, "--output=" + key);
+    }
+  }
+
+  @Test
+  void aStrangerChangesNoSettingOfTheTarget() throws Exception {
+    var own = backup.ok("save").get("timeline").getAsString();
+    try (var stranger = new Nodes(directory, 1);
+        var _ =
+            new SteppedWriter(
+                directory.resolve("target"), stranger.client, newIdentity("theirs"))) {
+      Backup.inDirectory(directory, stranger.endpoints()).ok("save", "--recipient=none");
+    }
+    assertFalse(Files.exists(directory.resolve("target/settings.json")));
+    var inside = List.of(backup.target().getFirst() + "/" + own);
+    new Backup(directory, inside, "")
+        .restoreFails("InvalidOption", "but it has full/", "--optional");
+  }
+
+  @Test
   void aFailedTestRestoreIsReportedAndMended() throws Exception {
     try (var writer = writer()) {
       writeParts(writer, 2);

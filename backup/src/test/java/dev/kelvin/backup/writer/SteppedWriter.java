@@ -26,6 +26,7 @@ public final class SteppedWriter implements AutoCloseable {
   private final Repository repository;
   private final Cluster cluster;
   private final Hold hold = new Hold();
+  private final TargetWatch watch;
   private final Follower follower;
   private final WriterState state;
   private final Supplier<Upkeep> upkeep;
@@ -44,7 +45,8 @@ public final class SteppedWriter implements AutoCloseable {
     var settings = new TargetSettings(recipients.length == 0 ? null : List.of(recipients), null);
     var policy = new Policy(daily, Optional.of(daily), settings, true);
     state = new WriterState(daily, hold, _ -> {});
-    follower = new Follower(repository, state, hold, policy);
+    watch = new TargetWatch(repository, state, settings);
+    follower = new Follower(repository, state, hold, policy, watch);
     upkeep = () -> new Upkeep(repository, state, policy);
     upload();
   }
@@ -61,6 +63,13 @@ public final class SteppedWriter implements AutoCloseable {
   public void snapshot() throws IOException {
     Upkeep.saveSnapshot(
         cluster, repository, state.catalog().orElseThrow(), state, DigestObject.Occasion.LATER);
+  }
+
+  /** Does what a writer would do in the next minute. */
+  public void lookAtTarget() throws IOException {
+    var catalog = state.catalog().orElseThrow();
+    watch.look(catalog);
+    upkeep.get().snapshotIfDue(cluster, catalog);
   }
 
   /** Runs the scheduled test. All changes must be uploaded. Returns the writer's status. */
