@@ -4,19 +4,19 @@
 # Written for every builder, also the one without BuildKit, which goes through all stages up to the target.
 ARG JDK=eclipse-temurin:25-jdk
 ARG JRE=eclipse-temurin:25-jre
-ARG VERSION=0.1.0-SNAPSHOT
+ARG VERSION=0.4.0-SNAPSHOT
 
 # ---- the programs
 FROM ${JDK} AS build
 WORKDIR /kelvin
 COPY . .
-# What bin/image sends has a folder built. Without a target for it, a program is missing there.
+# What scripts/image sends has a folder built. Without a target for it, a program is missing there.
 RUN set -eu; \
     if [ ! -d built ]; then \
       apt-get update -q; \
       apt-get install -q -y --no-install-recommends maven; \
       mvn -B -q -pl backup,operator -am package -DskipTests -Dspotless.check.skip -Dexec.skip; \
-      bin/gather built node operator; \
+      scripts/gather built node operator; \
     fi; \
     mkdir -p built/kelvin/cli built/kelvin-operator built/kelvin-check built/data; \
     # What a pod may have is the node's, so the command line gets less than elsewhere.

@@ -6,16 +6,20 @@ jdk_candidates = $(JAVA_HOME) $(patsubst %/bin/javac,%,$(realpath $(shell comman
   $(wildcard /usr/lib/jvm/*25* /Library/Java/JavaVirtualMachines/*25*/Contents/Home $(HOME)/.sdkman/candidates/java/25*)
 JDK := $(shell for d in $(jdk_candidates); do \
   [ -x "$$d/bin/javac" ] && "$$d/bin/javac" -version 2>&1 | grep -q '^javac 25' && echo "$$d" && break; done)
-MVN = JAVA_HOME="$(JDK)" bin/maven -q
+MVN = JAVA_HOME="$(JDK)" scripts/maven -q
 # Packages these modules, quietly.
-BUILD = @JAVA_HOME="$(JDK)" bin/build
+BUILD = @JAVA_HOME="$(JDK)" scripts/build
 BUILD_IMAGES = $(MAKE) --no-print-directory image
 # Runs tests with these arguments of Maven, and ends with what was slow or skipped.
-RUN_TESTS = @JAVA_HOME="$(JDK)" bin/run-tests $@
+RUN_TESTS = @JAVA_HOME="$(JDK)" scripts/run-tests $@
 # Runs tests of the node and of backups as they were built last. The phase only lets the modules find each other.
 NODE_TESTS = $(RUN_TESTS) -pl backup -am compile -Dmaven.main.skip -Dprotobuf.skip -Dspotless.check.skip \
   failsafe:integration-test@alone failsafe:integration-test@beside-others failsafe:verify
 E2E_TESTS = $(RUN_TESTS) -Pe2e -pl e2e -am verify -Dtest=none $(E2E_OPTIONS)
+ALL_TAGS = '-Dkelvin.test.tags=any() | none()'
+# The tests that are too long for every run of CI. `make turn` runs one, and `make soak` all.
+TURNS = turn-perf turn-heap turn-0.1.0 turn-0.2.0 turn-operator-faults turn-many-clusters turn-api-server \
+  turn-upgrade turn-tutorial
 
 # Simulation: how many fresh seeds, or the one to replay.
 SEEDS ?= 1000
@@ -38,18 +42,17 @@ VERSION ?=
 
 .DEFAULT_GOAL := help
 .PHONY: help run test test-slow test-packages compatibility soak sim chaos differential fuzz bench image package install \
-  charts release e2e manifests references format clean jdk
+  charts release e2e manifests references format clean jdk turn $(TURNS)
 
 help: ## lists the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 jdk:
 	@[ -n "$(JDK)" ] || { echo "no JDK 25 found: install one (for example Temurin 25) or point JAVA_HOME at it" >&2; exit 1; }
-	@command -v mvn >/dev/null || { echo "no mvn found: install Maven 3.8.6 or later" >&2; exit 1; }
 
 run: jdk ## runs three nodes on this machine until Ctrl-C, with their data under data/
 	$(BUILD) -pl backup -am
-	@JAVA_HOME="$(JDK)" bin/local-cluster
+	@JAVA_HOME="$(JDK)" scripts/local-cluster
 
 test: jdk ## runs the linters and the quick tests; TEST=CrashIT for one class, quick or not
 ifeq ($(TEST),)
@@ -57,7 +60,7 @@ ifeq ($(TEST),)
 else ifneq ($(filter %Test,$(TEST)),)
 	@modules=$$(find */src/test -name '$(TEST).java' | cut -d / -f 1 | paste -s -d , -); \
 	  [ -n "$$modules" ] || { echo "make test: finds no $(TEST).java" >&2; exit 1; }; \
-	  JAVA_HOME="$(JDK)" bin/run-tests $@ -pl "$$modules" -am test '-Dtest=$(TEST)'
+	  JAVA_HOME="$(JDK)" scripts/run-tests $@ -pl "$$modules" -am test '-Dtest=$(TEST)'
 else
 	@[ -n "$$(find node/src/test backup/src/test -name '$(TEST).java')" ] || \
 	  { echo "make test: finds no $(TEST).java in node/ or backup/; a test in e2e/ runs with make e2e TEST=$(TEST)" >&2; exit 1; }
@@ -77,31 +80,50 @@ compatibility: jdk ## upgrades a cluster of the last release to this build, and 
 	$(BUILD) -pl backup -am
 	$(NODE_TESTS) -Dit.test=RollingUpgrade
 
-soak: sim chaos differential fuzz ## runs sim, chaos, differential, fuzz, the long forms of other tests, and the upgrades from older releases
-	$(RUN_TESTS) -pl backup,operator -am verify '-Dkelvin.test.tags=any() | none()' \
+soak: sim chaos differential fuzz $(TURNS) ## runs sim, chaos, differential, fuzz, the long forms of other tests, and all turns
+	$(RUN_TESTS) -pl backup,operator -am verify \
 	  -Dtest=CopiesTest,RandomNetworkTest,DurableLogTest,FullDiskTest,ModelClusterTest \
-	  -Draft.seeds=$(SEEDS) -Dkelvin.log.seeds=$(SEEDS) -Dkelvin.operator.seeds=$(SEEDS) \
-	  -Dit.test=EtcdctlToolsIT,PlannedChangesIT,RollingUpgrade,FullMemoryIT,BackupFaultsIT,DamagedTargetIT \
-	  -Dkelvin.copies.seeds=100 -Dkelvin.damage.seeds=1000 \
-	  -Dkelvin.stops=10 -Dkelvin.upgrade.from=8a728fc,577604eb -Dkelvin.outage.seconds=60
-	@$(MAKE) --no-print-directory e2e TEST=OperatorFaultsIT,ManyClustersIT,ApiServerIT,ApiServerMigrationIT,ThreeNodesIT \
-	  E2E_OPTIONS='"-Dkelvin.test.tags=any() | none()" -Dkelvin.migration.objects=10000 -Dkelvin.check.rate=100'
+	  -Draft.seeds=$(SEEDS) -Dkelvin.log.seeds=$(SEEDS) -Dkelvin.operator.seeds=$(SEEDS) -Dkelvin.copies.seeds=100 \
+	  -Dit.test=PlannedChangesIT,BackupFaultsIT,DamagedTargetIT \
+	  -Dkelvin.stops=10 -Dkelvin.outage.seconds=60 -Dkelvin.damage.seeds=1000
+	@$(MAKE) --no-print-directory e2e TEST=ApiServerMigrationIT,ThreeNodesIT \
+	  E2E_OPTIONS='-Dkelvin.migration.objects=10000 -Dkelvin.check.rate=100'
+
+turn: ## runs one of the tests that no other stage has, chosen by the files of the last commit
+	@turns=($(TURNS)); turn=$${turns[0x$$(git rev-parse 'HEAD^{tree}' | cut -c 1-7) % $${#turns[@]}]}; \
+	  echo "It is the turn of: make $$turn"; $(MAKE) --no-print-directory "$$turn"
+
+turn-perf: TURN = -Dit.test='EtcdctlToolsIT\#theSmallLoadOfCheckPerfPasses'
+turn-heap: TURN = -Dit.test='FullMemoryIT\#allKindsOfClientsFillANodeWithAGivenHeap'
+turn-0.1.0: TURN = -Dit.test=RollingUpgrade -Dkelvin.upgrade.from=8a728fc
+turn-0.2.0: TURN = -Dit.test=RollingUpgrade -Dkelvin.upgrade.from=577604eb
+turn-perf turn-heap turn-0.1.0 turn-0.2.0: jdk
+	$(BUILD) -pl backup -am
+	$(NODE_TESTS) $(ALL_TAGS) $(TURN)
+
+turn-operator-faults: TURN = OperatorFaultsIT
+turn-many-clusters: TURN = ManyClustersIT
+turn-api-server: TURN = ApiServerIT\#objectsAreCreatedAboutAsFastAsOnEtcd
+turn-upgrade: TURN = UpgradeIT
+turn-tutorial: TURN = TutorialIT
+turn-operator-faults turn-many-clusters turn-api-server turn-upgrade turn-tutorial:
+	@$(MAKE) --no-print-directory e2e 'TEST=$(TURN)' "E2E_OPTIONS=$(ALL_TAGS)"
 
 sim: jdk ## simulates clusters with faults: SEEDS=1000 clusters, or one again with SEED=n
 	@$(MVN) -pl node -am test-compile
-	@JAVA_HOME="$(JDK)" bin/simulate $(if $(SEED),--seed $(SEED),--seeds $(SEEDS))
+	@JAVA_HOME="$(JDK)" scripts/simulate $(if $(SEED),--seed $(SEED),--seeds $(SEEDS))
 
 chaos: jdk ## kills, stops and cuts off real nodes: for SECONDS=60, or the same faults again with SEED=n
 	$(BUILD) -pl node -am
-	@JAVA_HOME="$(JDK)" bin/chaos --seconds $(SECONDS) --round-trip $(ROUND_TRIP) $(if $(SEED),--seed $(SEED))
+	@JAVA_HOME="$(JDK)" scripts/chaos --seconds $(SECONDS) --round-trip $(ROUND_TRIP) $(if $(SEED),--seed $(SEED))
 
 differential: jdk ## compares the answers of Kelvin and etcd (on PATH): PROGRAMS=2000, or the same again with SEED=n
 	$(BUILD) -pl node -am
-	@JAVA_HOME="$(JDK)" bin/differential --programs $(PROGRAMS) $(if $(SEED),--seed $(SEED))
+	@JAVA_HOME="$(JDK)" scripts/differential --programs $(PROGRAMS) $(if $(SEED),--seed $(SEED))
 
 fuzz: jdk ## sends broken requests to the TCP and HTTP ports: FRAMES=1000000, or the same again with SEED=n
 	$(BUILD) -pl node -am
-	@JAVA_HOME="$(JDK)" bin/fuzz --frames $(FRAMES) $(if $(SEED),--seed $(SEED))
+	@JAVA_HOME="$(JDK)" scripts/fuzz --frames $(FRAMES) $(if $(SEED),--seed $(SEED))
 
 bench: jdk ## compares three Kelvin nodes with three etcd nodes under load: BENCH=--help lists the options
 	$(BUILD)
@@ -110,33 +132,33 @@ bench: jdk ## compares three Kelvin nodes with three etcd nodes under load: BENC
 
 image: jdk ## builds the images kelvin/node, kelvin/etcd and kelvin/operator in Docker, and kelvin/client for e2e
 	$(BUILD) -pl backup,operator,checker -am
-	@JAVA_HOME="$(JDK)" bin/image node etcd operator client
+	@JAVA_HOME="$(JDK)" scripts/image node etcd operator client
 
 package: jdk ## makes an archive and a Debian package, which need no Java, in dist/
 	$(BUILD) -pl backup -am org.cyclonedx:cyclonedx-maven-plugin:makeBom
-	@JAVA_HOME="$(JDK)" bin/package
+	@JAVA_HOME="$(JDK)" scripts/package
 
 install: jdk ## installs Kelvin under PREFIX=/usr/local, with a Java of its own
 	$(BUILD) -pl backup -am
-	@JAVA_HOME="$(JDK)" PREFIX="$(PREFIX)" DESTDIR="$(DESTDIR)" bin/install
+	@JAVA_HOME="$(JDK)" PREFIX="$(PREFIX)" DESTDIR="$(DESTDIR)" scripts/install
 
 charts: ## packages the Helm charts in dist/
 	@mkdir -p dist && helm package --destination dist charts/kelvin-operator charts/kelvin-cluster
 
 release: jdk ## soaks and tests the last commit, and makes all that a release has in dist/: VERSION=1.2.3
-	@JAVA_HOME="$(JDK)" bin/release $(VERSION)
+	@JAVA_HOME="$(JDK)" scripts/release $(VERSION)
 
 e2e: jdk ## tests on a real Kubernetes: K3s in Docker, or KUBECONFIG with E2E_KUBECONFIG=true; TEST=QuickStartIT for one
 	@for tool in helm kubectl etcdctl; do command -v $$tool >/dev/null || \
 	  { echo "make e2e: needs $$tool, and finds no such command" >&2; exit 1; }; done
-	@[ "$$E2E_KUBECONFIG" != true ] || JAVA_HOME="$(JDK)" bin/build -pl cli -am
+	@[ "$$E2E_KUBECONFIG" != true ] || JAVA_HOME="$(JDK)" scripts/build -pl cli -am
 	@[ "$$E2E_KUBECONFIG" = true ] || docker version >/dev/null 2>&1 || { echo "make e2e: needs Docker to start K3s in," \
 	  "and none answers; or a cluster: E2E_KUBECONFIG=true KUBECONFIG=FILE" >&2; exit 1; }
 	@[ "$$E2E_KUBECONFIG" = true ] || $(BUILD_IMAGES)
-	$(E2E_TESTS) '-Dit.test=$(if $(TEST),$(TEST),*IT,!PackagesIT,!OperatorFaultsIT,!ManyClustersIT)'
+	$(E2E_TESTS) '-Dit.test=$(if $(TEST),$(TEST),*IT,!PackagesIT,!OperatorFaultsIT,!ManyClustersIT,!UpgradeIT,!TutorialIT)'
 
 manifests: ## writes deploy/kelvin-operator.yaml, and the copy of crds/ in the chart (needs helm)
-	@bin/manifests
+	@scripts/manifests
 
 references: jdk ## writes docs/reference/ from the options of the node and from crds/, and checks the manual
 	$(RUN_TESTS) -pl node -am test -Dtest=ManualTest -Dkelvin.references.rewrite=true

@@ -83,7 +83,7 @@ spec:
                   clients then have to log in, and the operator makes a password for
                   the user root and writes it to the Secret NAME-root. If you remove
                   this field, clients no longer have to log in, and the users stay
-                  in the cluster. Needs nodes of a version that has users.'
+                  in the cluster. Needs nodes of 0.2.0 or later.'
                 properties:
                   roles:
                     description: Roles for users. The operator undoes all other changes
@@ -518,8 +518,8 @@ spec:
                 description: 'Format of the cluster''s data: 1 or 2. Without this
                   field, a new cluster gets 2, and an existing one keeps its format.
                   With 2, the operator switches as soon as all members can follow.
-                  There is no way back, neither to format 1 nor to a version that
-                  knows only that.'
+                  There is no way back, neither to format 1 nor to a version before
+                  0.3.0.'
                 maximum: 2.0
                 minimum: 1.0
                 type: integer
@@ -566,8 +566,8 @@ spec:
                     description: Who can read the metrics and nothing else, in the
                       format of network.from. With this field, the nodes have port
                       2382 for that, and the ServiceMonitor uses it. Adding or removing
-                      the field causes a rolling update. Nodes of a version without
-                      this port do not start.
+                      the field causes a rolling update. Nodes before 0.3.0 do not
+                      start.
                     items:
                       properties:
                         ipBlock:
@@ -757,8 +757,8 @@ spec:
                     type: string
                   corruptCheckTime:
                     description: Time between two checks of a node's data for damage,
-                      for example 6h (the default). 0 turns them off. Nodes of a version
-                      without these checks do not start with this field.
+                      for example 6h (the default). 0 turns them off. Nodes before
+                      0.3.0 do not start with this field.
                     maxLength: 16
                     pattern: ^(0|[1-9][0-9]*(s|m|h))$
                     type: string
@@ -1827,8 +1827,7 @@ spec:
                     description: 'Whether the nodes serve the binary cache protocol
                       on port 2391. Default: false. Without TLS or users, everybody
                       who can reach the pods can read and write. A change causes a
-                      rolling update. Nodes of a version without this protocol do
-                      not start.'
+                      rolling update.'
                     type: boolean
                   http:
                     default: true
@@ -1841,7 +1840,7 @@ spec:
                     description: 'Whether the nodes serve JSON lines over TCP on port
                       2392. Default: false. Without TLS or users, everybody who can
                       reach the pods can read and write. A change causes a rolling
-                      update. Nodes of a version without this protocol do not start.'
+                      update.'
                     type: boolean
                 type: object
               recovery:
@@ -2186,7 +2185,7 @@ spec:
                   makes the certificates, renews them, and leaves one for applications
                   in the Secret NAME-client-tls. Clients then need a certificate,
                   unless clientCertificates says otherwise. Switching TLS on or off
-                  causes rolling updates. Nodes of a version without TLS do not start.'
+                  causes rolling updates. Nodes of 0.1.0 do not start.'
                 properties:
                   clientCertificates:
                     description: 'What the certificates of clients mean. User, the
@@ -2256,7 +2255,7 @@ spec:
                 - message: set tls.secretName or tls.issuerRef, not both
                   rule: '!(has(self.secretName) && has(self.issuerRef))'
               version:
-                description: Version of Kelvin, for example 0.1.0. It is the tag of
+                description: Version of Kelvin, for example 0.4.0. It is the tag of
                   the operator's default image. If neither version nor image is set,
                   the nodes have the version of the operator. A change causes a rolling
                   update, one pod at a time, the leader last.

@@ -1,5 +1,6 @@
 package dev.kelvin.cli;
 
+import dev.kelvin.cli.argument.ZonedTimes;
 import dev.kelvin.commandline.UsageException;
 import java.time.Instant;
 import org.jspecify.annotations.NullMarked;

@@ -31,7 +31,7 @@ public record Invocation<A>(A action, Given given, String text) {
         // `kelvin help COMMAND` is `kelvin COMMAND --help`.
         help = true;
       } else if (isVersion(word)) {
-        return print(program.name() + " " + Version.KELVIN + "\n");
+        return print(program.name() + " " + Version.describe() + "\n");
       } else {
         command = next(command, path, word);
         path += " " + command.name();

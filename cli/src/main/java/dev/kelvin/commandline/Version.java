@@ -6,17 +6,31 @@ import java.util.Properties;
 
 /** Version of this build. */
 public final class Version {
-  public static final String KELVIN = read();
+  private static final Properties BUILD = read();
+
+  public static final String KELVIN = BUILD.getProperty("version");
+
+  /** Empty if the build did not know it. */
+  public static final String COMMIT = BUILD.getProperty("commit");
 
   private Version() {}
 
-  private static String read() {
+  /** The version of this build with its commit, for people. */
+  public static String describe() {
+    return describe(KELVIN, COMMIT);
+  }
+
+  public static String describe(String version, String commit) {
+    return commit.isEmpty() ? version : version + " (commit " + commit + ")";
+  }
+
+  private static Properties read() {
     var properties = new Properties();
     try (var in = Version.class.getResourceAsStream("version.properties")) {
       properties.load(in);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return properties.getProperty("version");
+    return properties;
   }
 }

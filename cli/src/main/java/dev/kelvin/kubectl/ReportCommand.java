@@ -111,7 +111,7 @@ final class ReportCommand {
     add("status.txt", () -> StatusCommand.text(cluster, ClusterStatus.of(cluster, nodes)));
     add(
         "versions.txt",
-        () -> "Plugin Version: " + Version.KELVIN + "\n" + cluster.kubectl().run("version"));
+        () -> "Plugin Version: " + Version.describe() + "\n" + cluster.kubectl().run("version"));
     for (var pod : pods) {
       addLogs(pod);
     }

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The scripts that start the program of the node or the one of the command line: {@code bin/kelvin}
- * and that of images and packages. The JVM is a stand-in that prints its arguments.
+ * {@code bin/kelvin}, in a checkout and as images and packages have it. The JVM is a stand-in that
+ * prints its arguments.
  */
 class LauncherTest {
   private static final String NODE = "kelvin.jar";
@@ -32,10 +32,15 @@ class LauncherTest {
     Files.writeString(java, "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
     Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
     Files.writeString(directory.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
-    Files.createDirectory(directory.resolve("bin"));
-    Files.copy(Path.of("..", "bin", "kelvin"), directory.resolve("bin/kelvin"));
+    for (var script : scripts()) {
+      Files.createDirectory(script.getParent());
+      Files.copy(Path.of("..", "bin", "kelvin"), script);
+    }
     for (var jar :
         List.of(
+            "package/kelvin.jar",
+            "package/cli/kelvin-cli.jar",
+            "package/backup/kelvin-backup.jar",
             "node/target/kelvin/kelvin.jar",
             "cli/target/kelvin-cli/kelvin-cli.jar",
             "backup/target/kelvin-backup/kelvin-backup.jar")) {
@@ -59,7 +64,7 @@ class LauncherTest {
   }
 
   private List<Path> scripts() {
-    return List.of(directory.resolve("bin/kelvin"), Path.of("..", "packaging", "kelvin"));
+    return List.of(directory.resolve("bin/kelvin"), directory.resolve("package/kelvin"));
   }
 
   @ParameterizedTest
@@ -110,6 +115,13 @@ class LauncherTest {
       assertTrue(started(script, "help backup run").endsWith("BackupMain\nbackup\nrun\n--help\n"));
       assertTrue(started(script, "help migrate").endsWith("MigrateMain\nmigrate\n--help\n"));
       assertFalse(started(script, "server").contains("kelvin-backup.jar"));
+    }
+  }
+
+  @Test
+  void binHidesNoProgramThatTheBuildCalls() {
+    for (var name : List.of("install", "make", "mvn", "java", "docker", "helm", "kubectl")) {
+      assertFalse(Files.exists(Path.of("..", "bin", name)), name);
     }
   }
 

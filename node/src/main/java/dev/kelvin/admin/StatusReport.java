@@ -1,5 +1,6 @@
 package dev.kelvin.admin;
 
+import dev.kelvin.commandline.Version;
 import dev.kelvin.config.NodeConfig;
 import dev.kelvin.datadir.DataDirectory;
 import dev.kelvin.datadir.EtcdDirectory;
@@ -64,6 +65,7 @@ public final class StatusReport {
             .setClusterId(identity.clusterId())
             .setLeaderSilenceMs(node.leaderSilenceMillis())
             .setVersion(config.version())
+            .setCommit(Version.COMMIT)
             .setJsonAddress(config.advertisedAddresses().jsonAddress())
             .setPeerUrl(
                 config

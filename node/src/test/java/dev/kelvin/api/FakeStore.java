@@ -374,7 +374,7 @@ public final class FakeStore implements Reader {
 
   @Override
   public long physicallyCompacted() {
-    throw new UnsupportedOperationException();
+    return 0;
   }
 
   @Override

@@ -6,11 +6,11 @@ import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
 
-/** The command {@code bin/differential}. It must run in the directory of the node module. */
+/** The command {@code scripts/differential}. It must run in the directory of the node module. */
 public final class Differential {
   private static final Command<TestCommand.Action> COMMAND =
       Command.<TestCommand.Action>of(
-              "bin/differential",
+              "scripts/differential",
               "",
               Differential::run,
               "Sends the same requests to Kelvin and to etcd, and compares the answers.")

@@ -10,11 +10,11 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** The command {@code bin/fuzz}. It must run in the directory of the node module. */
+/** The command {@code scripts/fuzz}. It must run in the directory of the node module. */
 public final class Fuzz {
   private static final Command<TestCommand.Action> COMMAND =
       Command.<TestCommand.Action>of(
-              "bin/fuzz",
+              "scripts/fuzz",
               "",
               Fuzz::run,
               "Sends random and broken requests to real nodes, or one session of them again.")

@@ -230,7 +230,7 @@ final class FuzzRun {
         }
       }
       violations.add(
-          "%s, session %d: %s%n  again by: bin/fuzz --seed %d --session %2$d --prefix %d%n  %s"
+          "%s, session %d: %s%n  again by: scripts/fuzz --seed %d --session %2$d --prefix %d%n  %s"
               .formatted(
                   session.protocol(),
                   session.index(),

@@ -111,9 +111,9 @@ class MetricsIT {
     return Files.readString(Path.of("..", "docs", page));
   }
 
-  /** Series that the table of docs/compatibility.md says are not there. */
+  /** Series that the table of docs/metrics.md says are not there. */
   private static Set<String> exceptions() throws IOException {
-    var page = docs("compatibility.md");
+    var page = docs("metrics.md");
     var section = page.substring(page.indexOf("## Series of etcd's that are not there"));
     var firstColumn = section.lines().filter(l -> l.startsWith("|")).map(l -> l.split("\\|")[1]);
     return names(firstColumn.collect(Collectors.joining("\n")));
@@ -168,6 +168,7 @@ class MetricsIT {
   @Order(3)
   void everySeriesIsExplained() throws Exception {
     var explained = names(docs("metrics.md"));
+    explained.removeAll(exceptions());
     var unexplained =
         Scrape.of(asked).types.keySet().stream()
             .filter(name -> name.matches("(etcd|grpc|kelvin|os)_.*"))

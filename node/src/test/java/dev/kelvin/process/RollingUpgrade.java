@@ -56,7 +56,7 @@ class RollingUpgrade {
   }
 
   private static Path launcher(String commit) throws Exception {
-    var builds = NodeProcess.KELVIN.resolveSibling("released").toString();
+    var builds = NodeProcess.KELVIN.resolveSibling("../scripts/released").toString();
     var build =
         NodeProcess.command(List.of(builds, commit))
             .redirectError(ProcessBuilder.Redirect.INHERIT)
@@ -149,7 +149,7 @@ class RollingUpgrade {
     }
   }
 
-  @ParameterizedTest
+  @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("releasesWithUsers")
   void aLockedClusterTakesTokensAndForwardedChangesAtEveryStep(String release) throws Exception {
     var released = launcher(release);

@@ -12,7 +12,8 @@ public final class Tools {
   private Tools() {}
 
   /**
-   * Skips the test if a program is missing. {@code bin/run-tests} lists the test and the reason.
+   * Skips the test if a program is missing. {@code scripts/run-tests} lists the test and the
+   * reason.
    */
   public static void assumeOnPath(String... programs) {
     Stream.of(programs).forEach(Tools::find);

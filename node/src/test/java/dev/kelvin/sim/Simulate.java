@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.LongStream;
 
-/** The command {@code bin/simulate}. */
+/** The command {@code scripts/simulate}. */
 public final class Simulate {
   private static final Command<TestCommand.Action> COMMAND =
       Command.<TestCommand.Action>of(
-              "bin/simulate",
+              "scripts/simulate",
               "",
               Simulate::run,
               "Simulates clusters with faults, or one of them again with its whole trace.")

@@ -482,7 +482,7 @@ class BackupChainIT {
     }
     assertFalse(Files.exists(directory.resolve("target/settings.json")));
     var inside = List.of(backup.target().getFirst() + "/" + own);
-    new Backup(directory, inside, "")
+    new Backup(directory, inside, backup.endpoints())
         .restoreFails("InvalidOption", "but it has full/", "--optional");
   }
 

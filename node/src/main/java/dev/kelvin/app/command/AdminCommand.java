@@ -13,6 +13,7 @@ import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
+import dev.kelvin.commandline.Version;
 import dev.kelvin.datadir.Ids;
 import dev.kelvin.datadir.OwnerToken;
 import dev.kelvin.error.FileErrors;
@@ -401,7 +402,7 @@ final class AdminCommand {
     if (status.getHoldsSuspended()) {
       out.println("holds        suspended: the store takes half of its quota or of its disk");
     }
-    out.printf("version      %s%n", status.getVersion());
+    out.printf("version      %s%n", Version.describe(status.getVersion(), status.getCommit()));
     show(status.getMembersList());
   }
 

@@ -55,7 +55,7 @@ final class EtcdCommand {
   private static ParsedCommandLine run(Given given, Console console) {
     if (given.flag(VERSION.name())) {
       console.out().println("etcd Version: " + EtcdVersion.SERVER);
-      console.out().println("Kelvin Version: " + Version.KELVIN);
+      console.out().println("Kelvin Version: " + Version.describe());
       return ParsedCommandLine.exit(Exit.OK);
     }
     var sources = new EtcdSources(given, CONFIG_FILE.name(), console.environment());

@@ -46,7 +46,7 @@ final class ServerCommand {
 
   private static ParsedCommandLine run(Given given, Console console) {
     if (given.flag(VERSION.name())) {
-      console.out().println("kelvin " + Version.KELVIN);
+      console.out().println("kelvin " + Version.describe());
       return ParsedCommandLine.exit(Exit.OK);
     }
     var values = new EnumMap<ServerOption, String>(ServerOption.class);

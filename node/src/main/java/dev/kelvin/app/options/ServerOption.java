@@ -123,7 +123,7 @@ public enum ServerOption {
       "cluster-format",
       "NUMBER",
       "auto",
-      "Format of a cluster that this node creates: 1 admits earlier releases. auto is 2, or that of a snapshot. To switch: kelvin admin format."),
+      "Format of a cluster that this node creates: 1 admits versions before 0.3.0. auto is 2, or that of a snapshot. To switch: kelvin admin format."),
   FROM_SNAPSHOT(
       "from-snapshot",
       "FILE",

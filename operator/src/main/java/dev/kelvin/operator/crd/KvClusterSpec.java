@@ -58,7 +58,7 @@ public record KvClusterSpec(
                 "replicas must be 1, 3, 5 or 7: an even number bears no more failures than one less, and more than 7 only cost")
         Integer replicas,
     @JsonPropertyDescription(
-            "Version of Kelvin, for example 0.1.0. It is the tag of the operator's default image. If neither version nor image is set, the nodes have the version of the operator. A change causes a rolling update, one pod at a time, the leader last.")
+            "Version of Kelvin, for example 0.4.0. It is the tag of the operator's default image. If neither version nor image is set, the nodes have the version of the operator. A change causes a rolling update, one pod at a time, the leader last.")
         @Size(min = 1, max = 64)
         @Pattern("^[A-Za-z0-9_][-A-Za-z0-9_.]*$")
         String version,
@@ -79,10 +79,10 @@ public record KvClusterSpec(
     @JsonPropertyDescription("Protocols for clients, in addition to etcd's gRPC API.")
         Protocols protocols,
     @JsonPropertyDescription(
-            "TLS on all ports. An empty object is enough: the operator makes the certificates, renews them, and leaves one for applications in the Secret NAME-client-tls. Clients then need a certificate, unless clientCertificates says otherwise. Switching TLS on or off causes rolling updates. Nodes of a version without TLS do not start.")
+            "TLS on all ports. An empty object is enough: the operator makes the certificates, renews them, and leaves one for applications in the Secret NAME-client-tls. Clients then need a certificate, unless clientCertificates says otherwise. Switching TLS on or off causes rolling updates. Nodes of 0.1.0 do not start.")
         Tls tls,
     @JsonPropertyDescription(
-            "Users and their passwords. An empty object is enough: clients then have to log in, and the operator makes a password for the user root and writes it to the Secret NAME-root. If you remove this field, clients no longer have to log in, and the users stay in the cluster. Needs nodes of a version that has users.")
+            "Users and their passwords. An empty object is enough: clients then have to log in, and the operator makes a password for the user root and writes it to the Secret NAME-root. If you remove this field, clients no longer have to log in, and the users stay in the cluster. Needs nodes of 0.2.0 or later.")
         Auth auth,
     @JsonPropertyDescription("Who can connect to the pods.") Network network,
     @JsonPropertyDescription("How Prometheus collects the metrics of the nodes.") Metrics metrics,
@@ -100,7 +100,7 @@ public record KvClusterSpec(
             "Continues the cluster with one surviving member after most members were lost for good. The status says when this is necessary, and which member has the most data. Data that only the lost members had is lost.")
         Recovery recovery,
     @JsonPropertyDescription(
-            "Format of the cluster's data: 1 or 2. Without this field, a new cluster gets 2, and an existing one keeps its format. With 2, the operator switches as soon as all members can follow. There is no way back, neither to format 1 nor to a version that knows only that.")
+            "Format of the cluster's data: 1 or 2. Without this field, a new cluster gets 2, and an existing one keeps its format. With 2, the operator switches as soon as all members can follow. There is no way back, neither to format 1 nor to a version before 0.3.0.")
         @Min(1)
         @Max(2)
         Integer clusterFormat,

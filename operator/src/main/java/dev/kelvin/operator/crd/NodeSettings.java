@@ -75,7 +75,7 @@ public record NodeSettings(
         @Pattern(BYTES)
         String diskReserve,
     @JsonPropertyDescription(
-            "Time between two checks of a node's data for damage, for example 6h (the default). 0 turns them off. Nodes of a version without these checks do not start with this field.")
+            "Time between two checks of a node's data for damage, for example 6h (the default). 0 turns them off. Nodes before 0.3.0 do not start with this field.")
         @Size(max = 16)
         @Pattern("^(0|[1-9][0-9]*(s|m|h))$")
         String corruptCheckTime,

@@ -1,4 +1,4 @@
-package dev.kelvin.cli;
+package dev.kelvin.cli.argument;
 
 import dev.kelvin.commandline.UsageException;
 import java.time.DateTimeException;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Reads a time with date and zone, as programs and logs print it. It never guesses a zone. */
 @NullMarked
-final class ZonedTimes {
+public final class ZonedTimes {
   private static final Pattern ISO_BASIC =
       Pattern.compile("(?i)^(\\d{4})(\\d\\d)(\\d\\d)T(\\d\\d)(\\d\\d)(\\d\\d)");
 
@@ -71,7 +71,7 @@ final class ZonedTimes {
    * @param option the option that has the text
    * @throws UsageException if the zone is missing, or does not decide the time
    */
-  static Optional<Instant> parse(String option, String text) {
+  public static Optional<Instant> parse(String option, String text) {
     var spaced = text.strip().replaceAll("\\h+", " ");
     var parts = PARTS.matcher(ISO_BASIC.matcher(spaced).replaceFirst("$1-$2-$3T$4:$5:$6"));
     if (!parts.matches()) {
