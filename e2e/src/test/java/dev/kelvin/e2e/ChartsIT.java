@@ -28,7 +28,7 @@ class ChartsIT {
 
   @Test
   void thePlainManifestsAreWhatTheChartGives() throws Exception {
-    shell.run("bin/manifests " + directory);
+    shell.run("scripts/manifests " + directory);
     assertEquals(
         Files.readString(directory.resolve("kelvin-operator.yaml")),
         Project.read("deploy/kelvin-operator.yaml"),

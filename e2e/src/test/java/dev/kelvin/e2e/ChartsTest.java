@@ -61,7 +61,7 @@ class ChartsTest {
         Project.read("compose.yaml").lines().filter(line -> line.contains("image:")).toList();
     assertTrue(
         images.stream().allMatch(line -> line.endsWith("kelvin/node:" + version)),
-        "run: bin/version " + version);
+        "run: scripts/version " + version);
   }
 
   @Test

@@ -27,6 +27,9 @@ final class Checker {
   /** Low, so that several scenarios fit on two cores. */
   private static final int REQUESTS_PER_SECOND = Integer.getInteger("kelvin.check.rate", 25);
 
+  private static final String TLS =
+      ", --cacert, /tls/ca.crt, --cert, /tls/tls.crt, --key, /tls/tls.key";
+
   /** The client's exit codes. */
   private static final int FINE = 0;
 
@@ -50,8 +53,12 @@ final class Checker {
 
   /** The same with TLS, and with the certificate that the operator leaves for applications. */
   static Checker startWithTls(Scenario scenario, String cluster) {
-    return start(
-        scenario, cluster, ", --cacert, /tls/ca.crt, --cert, /tls/tls.crt, --key, /tls/tls.key");
+    return start(scenario, cluster, TLS);
+  }
+
+  /** The same, logged in as {@code NAME:PASSWORD}. */
+  static Checker startWithTls(Scenario scenario, String cluster, String user) {
+    return start(scenario, cluster, TLS + ", --user, \"" + user + '"');
   }
 
   private static Checker start(Scenario scenario, String cluster, String options) {

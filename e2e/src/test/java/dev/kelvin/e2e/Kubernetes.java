@@ -43,6 +43,9 @@ final class Kubernetes {
 
   private static Kubernetes instance;
 
+  /** The ID of the container of {@link #instance}, unless that is a given cluster. */
+  private static String sharedContainer;
+
   private final KubernetesClient client;
   private final Shell shell;
 
@@ -137,6 +140,15 @@ final class Kubernetes {
             .formatted(RELEASE, OPERATOR_NAMESPACE));
   }
 
+  /** Copies further images of this machine's Docker into the shared K3s. */
+  static synchronized void importImages(String names) {
+    get()
+        .shell
+        .run(
+            "docker save %s | docker exec -i %s ctr -n k8s.io images import -"
+                .formatted(names, sharedContainer));
+  }
+
   static String image(String name) {
     return REPOSITORY + "/" + name + ":" + Project.version();
   }
@@ -177,6 +189,7 @@ final class Kubernetes {
     }
     var k3s = k3s();
     k3s.start();
+    sharedContainer = k3s.getContainerId();
     Runtime.getRuntime().addShutdownHook(new Thread(k3s::stop));
     try {
       var kubeconfig = kubeconfig(k3s);

@@ -29,7 +29,7 @@ class PackagesIT {
 
   @BeforeAll
   static void build() {
-    SHELL.run("bin/package " + packages);
+    SHELL.run("scripts/package " + packages);
   }
 
   private static Path file(String ending) throws IOException {
@@ -49,7 +49,7 @@ class PackagesIT {
   @Test
   @Tag("release")
   void theSameBuildGivesTheSamePackages(@TempDir Path again) {
-    SHELL.run("bin/package " + again);
+    SHELL.run("scripts/package " + again);
     SHELL.run("diff -r %s %s".formatted(packages, again));
   }
 

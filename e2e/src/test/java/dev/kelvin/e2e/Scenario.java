@@ -44,6 +44,9 @@ final class Scenario
 
   @Override
   public void beforeAll(ExtensionContext context) {
+    if (isNested(context)) {
+      return;
+    }
     shell = kubernetes().shell();
     namespace =
         "e2e-"
@@ -54,6 +57,11 @@ final class Scenario
                 .toLowerCase(Locale.ROOT)
             + suffix;
     renewNamespace();
+  }
+
+  /** Such a class works in the namespace of its outer class. */
+  private static boolean isNested(ExtensionContext context) {
+    return context.getRequiredTestClass().isMemberClass();
   }
 
   /** Deletes the namespace with all that is in it, and creates it again. */
@@ -153,7 +161,7 @@ final class Scenario
 
   @Override
   public void afterAll(ExtensionContext context) {
-    if (shell == null) {
+    if (shell == null || isNested(context)) {
       return;
     }
     shell.run("kubectl delete namespace %s --wait=false".formatted(namespace));

@@ -8,16 +8,20 @@ import dev.kelvin.commandline.UsageException;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The command {@code bin/chaos}. It must run in the directory of the node module. */
+/** The command {@code scripts/chaos}. It must run in the directory of the node module. */
 public final class Chaos {
   private static final Command<TestCommand.Action> COMMAND =
       Command.<TestCommand.Action>of(
-              "bin/chaos",
+              "scripts/chaos",
               "",
               Chaos::run,
               "Injects faults into a cluster of real nodes, and checks what its clients saw.")
           .with(
-              Option.value("--seconds", "SECONDS", "60", "Time during which faults happen."),
+              Option.value(
+                  "--seconds",
+                  "SECONDS",
+                  "60",
+                  "Time of faults. Kinds that it has left out follow."),
               Option.value(
                   "--round-trip", "MILLISECONDS", "0", "Added to each round trip between nodes."),
               TestCommand.SEED,

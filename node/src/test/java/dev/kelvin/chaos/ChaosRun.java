@@ -51,8 +51,8 @@ final class ChaosRun {
   private static final long READ_LIMIT = TimeUnit.SECONDS.toNanos(10);
   private static final long POLL = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** A run as long as this or longer has to have met every kind of fault. */
-  private static final int SECONDS_FOR_ALL_KINDS = 300;
+  /** How long a run may go on after its time, for the kinds of faults that have not happened. */
+  private static final long OVERTIME = TimeUnit.MINUTES.toNanos(5);
 
   private static final int CLIENTS = 6;
 
@@ -103,7 +103,7 @@ final class ChaosRun {
   private int rounds;
 
   /**
-   * @param seconds of faults
+   * @param seconds of faults; the run then goes on until each kind has happened
    * @param parent of the directory that this run makes
    * @param keep whether to leave that behind although nothing was wrong
    */
@@ -135,20 +135,7 @@ final class ChaosRun {
       cluster.found();
       settleNanos = Math.max(SETTLE, FOUNDINGS * (System.nanoTime() - start));
       try (var terms = new Terms(cluster, this::complain)) {
-        long left = TimeUnit.SECONDS.toNanos(seconds);
-        while (left > 0 && violations().isEmpty()) {
-          long now = left < ROUND + ROUND / 2 ? left : ROUND;
-          round(cluster, faults, now);
-          left -= now;
-          if (rounds % ROUNDS_BETWEEN_LEASES == 0 && left > 0 && violations().isEmpty()) {
-            long leases = Math.min(left, ROUND);
-            leaseRound(cluster, faults, leases);
-            left -= leases;
-          }
-        }
-        if (seconds >= SECONDS_FOR_ALL_KINDS) {
-          faults.never().forEach(kind -> complain("never happened: " + kind.text()));
-        }
+        rounds(cluster, faults);
         report(faults, terms);
       }
     } finally {
@@ -166,6 +153,26 @@ final class ChaosRun {
           seconds, roundTripMillis, seed);
     }
     return violations();
+  }
+
+  private void rounds(Cluster cluster, Faults faults) throws IOException, InterruptedException {
+    long left = TimeUnit.SECONDS.toNanos(seconds);
+    for (int turn = 1; violations().isEmpty() && (left > 0 || !faults.never().isEmpty()); turn++) {
+      if (left < -OVERTIME) {
+        faults.never().forEach(kind -> complain("never happened: " + kind.text()));
+        return;
+      }
+      if (left <= 0) {
+        faults.skipRepetitions();
+      }
+      long nanos = left > 0 && left < ROUND + ROUND / 2 ? left : ROUND;
+      if (turn % (ROUNDS_BETWEEN_LEASES + 1) == 0) {
+        leaseRound(cluster, faults, nanos);
+      } else {
+        round(cluster, faults, nanos);
+      }
+      left -= nanos;
+    }
   }
 
   /** Whether faults of links were among those that the run drew from. */

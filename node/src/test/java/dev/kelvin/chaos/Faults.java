@@ -43,6 +43,8 @@ final class Faults {
   /** Drawn and not begun: the next one, also of the next round. */
   private Step upcoming;
 
+  private boolean repetitions = true;
+
   Faults(Cluster cluster, Schedule schedule, Consumer<String> log) {
     this.cluster = cluster;
     this.schedule = schedule;
@@ -59,12 +61,24 @@ final class Faults {
     return schedule.kinds().stream().filter(kind -> !happened.containsKey(kind)).toList();
   }
 
+  /** From now on, only kinds happen that have not, and {@link #run} ends when none is left. */
+  void skipRepetitions() {
+    repetitions = false;
+  }
+
+  private boolean isDue(FaultKind kind) {
+    return repetitions
+        || !(happened.containsKey(kind)
+            || joining.containsValue(kind)
+            || lasting.stream().anyMatch(fault -> fault.step().kind() == kind));
+  }
+
   /** Goes on with the schedule for a time, then ends what still lasts. */
   void run(long nanos) throws IOException, InterruptedException {
     long end = System.nanoTime() + nanos;
     try {
-      while (System.nanoTime() < end) {
-        if (upcoming == null) {
+      while (System.nanoTime() < end && schedule.kinds().stream().anyMatch(this::isDue)) {
+        while (upcoming == null || !isDue(upcoming.kind())) {
           upcoming = schedule.next();
         }
         var step = upcoming;
@@ -81,6 +95,7 @@ final class Faults {
           await(System.nanoTime() + millis(step.holdMillis()));
         }
       }
+      await(Math.min(end, lasting.stream().mapToLong(Lasting::until).max().orElse(end - nanos)));
     } finally {
       endAll();
     }

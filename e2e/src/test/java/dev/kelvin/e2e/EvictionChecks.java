@@ -1,50 +1,40 @@
 package dev.kelvin.e2e;
 
+import static dev.kelvin.e2e.ThreeMembersIT.CLUSTER;
+import static dev.kelvin.e2e.ThreeMembersIT.SCENARIO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A drain asks before it takes a pod: the budget keeps a quorum. */
-class EvictionIT {
-  @RegisterExtension static final Scenario SCENARIO = new Scenario();
-
-  private final Cluster cluster = new Cluster(SCENARIO, "demo");
-
-  @BeforeAll
-  static void operator() {
-    Kubernetes.get().withOperator();
-  }
+abstract class EvictionChecks {
 
   @Test
   void aSecondEvictionIsRefusedUntilTheFirstPodIsReplaced() {
-    cluster.apply("{replicas: 3, storage: {size: 1Gi}}");
-    cluster.awaitSettled(3);
-    var before = cluster.status();
+    var before = CLUSTER.status();
     var checker = Checker.start(SCENARIO, "demo");
 
     var first = before.leader();
     var second = first.equals("demo-2") ? "demo-1" : "demo-2";
-    var pods = cluster.pods();
+    var pods = CLUSTER.pods();
     awaitAllowed(1);
     var said = evict(first);
     assertEquals(0, said.exit(), said.output());
     said = evict(second);
     assertTrue(said.output().contains("would violate the pod's disruption budget"), said.output());
-    assertEquals(pods.get(second), cluster.readyPod(second));
+    assertEquals(pods.get(second), CLUSTER.readyPod(second));
 
-    cluster.awaitOtherPod(first, pods.get(first));
-    cluster.awaitSettled(3);
+    CLUSTER.awaitOtherPod(first, pods.get(first));
+    CLUSTER.awaitSettled(3);
     awaitAllowed(1);
     said = evict(second);
     assertEquals(0, said.exit(), said.output());
-    cluster.awaitOtherPod(second, pods.get(second));
-    cluster.awaitSettled(3);
-    assertEquals(before.members(), cluster.status().members());
-    assertEquals(before.clusterId(), cluster.status().clusterId());
+    CLUSTER.awaitOtherPod(second, pods.get(second));
+    CLUSTER.awaitSettled(3);
+    assertEquals(before.members(), CLUSTER.status().members());
+    assertEquals(before.clusterId(), CLUSTER.status().clusterId());
     System.out.println("two pods evicted, one after the other: " + checker.finish());
   }
 

@@ -1,25 +1,19 @@
 package dev.kelvin.e2e;
 
+import static dev.kelvin.e2e.ThreeMembersIT.CLUSTER;
+import static dev.kelvin.e2e.ThreeMembersIT.SCENARIO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A KvCluster is deleted and created again over its volumes: it goes on as the same cluster. */
-class RecreationIT {
-  @RegisterExtension static final Scenario SCENARIO = new Scenario();
-
-  private static final Cluster CLUSTER = new Cluster(SCENARIO, "demo");
-  private static final String SPEC = "{replicas: 3, storage: {size: 1Gi}}";
+abstract class RecreationChecks {
 
   private static String id;
 
   @BeforeAll
-  static void threeMembers() {
-    Kubernetes.get().withOperator();
-    CLUSTER.apply(SPEC);
-    CLUSTER.awaitSettled(3);
+  static void rememberId() {
     id = CLUSTER.status().clusterId();
   }
 
@@ -43,7 +37,7 @@ class RecreationIT {
 
   private static void created() {
     var took = Stopwatch.start();
-    CLUSTER.apply(SPEC);
+    CLUSTER.apply(ThreeMembersIT.SPEC);
     CLUSTER.await("is available", status -> status.is("Available"));
     var checker = Checker.start(SCENARIO, "demo");
     CLUSTER.awaitSettled(3);

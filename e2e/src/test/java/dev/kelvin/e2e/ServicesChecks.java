@@ -1,5 +1,7 @@
 package dev.kelvin.e2e;
 
+import static dev.kelvin.e2e.ThreeMembersIT.CLUSTER;
+import static dev.kelvin.e2e.ThreeMembersIT.SCENARIO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,30 +11,16 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What the operator puts around the pods, as clients and administrators meet it. */
-class ServicesIT {
-  @RegisterExtension static final Scenario SCENARIO = new Scenario();
-
+abstract class ServicesChecks {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
-
-  private static Cluster cluster;
-
-  @BeforeAll
-  static void cluster() {
-    Kubernetes.get().withOperator();
-    cluster = new Cluster(SCENARIO, "demo");
-    cluster.apply("{replicas: 3, storage: {size: 1Gi}}");
-    cluster.awaitSettled(3);
-  }
 
   @Test
   void theLeadersServiceFollowsTheLeader() {
     var checker = Checker.start(SCENARIO, "demo");
-    var first = cluster.status().leader();
+    var first = CLUSTER.status().leader();
     awaitPods("demo-leader", List.of(first));
     leads();
 
@@ -43,7 +31,7 @@ class ServicesIT {
     var transfer = since(moved);
     leads();
 
-    var uid = cluster.readyPod(next);
+    var uid = CLUSTER.readyPod(next);
     long deleted = System.nanoTime();
     SCENARIO.kubectl("delete pod --wait=false " + next);
     Await.until(
@@ -52,9 +40,9 @@ class ServicesIT {
         () -> pods("demo-leader"),
         pods -> pods.size() == 1 && !pods.equals(List.of(next)));
     var loss = since(deleted);
-    cluster.awaitOtherPod(next, uid);
-    cluster.awaitSettled(3);
-    awaitPods("demo-leader", List.of(cluster.status().leader()));
+    CLUSTER.awaitOtherPod(next, uid);
+    CLUSTER.awaitSettled(3);
+    awaitPods("demo-leader", List.of(CLUSTER.status().leader()));
     leads();
 
     System.out.printf(

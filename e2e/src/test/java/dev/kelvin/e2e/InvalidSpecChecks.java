@@ -1,5 +1,7 @@
 package dev.kelvin.e2e;
 
+import static dev.kelvin.e2e.OneMemberIT.CLUSTER;
+import static dev.kelvin.e2e.OneMemberIT.SCENARIO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -9,24 +11,17 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What cannot be is refused by the API server, in words, and the cluster serves on as it was. */
-class InvalidSpecIT {
-  @RegisterExtension static final Scenario SCENARIO = new Scenario();
-
-  private static final Cluster CLUSTER = new Cluster(SCENARIO, "demo");
+abstract class InvalidSpecChecks {
   private static Map<String, String> pods;
   private static Checker checker;
 
   @BeforeAll
-  static void oneMember() {
-    Kubernetes.get().withOperator();
-    CLUSTER.apply("{replicas: 1, storage: {size: 2Gi}}");
-    CLUSTER.awaitSettled(1);
+  static void startChecker() {
     pods = CLUSTER.pods();
     checker = Checker.start(SCENARIO, "demo");
   }

@@ -1,5 +1,7 @@
 package dev.kelvin.e2e;
 
+import static dev.kelvin.e2e.OneMemberIT.CLUSTER;
+import static dev.kelvin.e2e.OneMemberIT.SCENARIO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Duration;
@@ -7,12 +9,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A ServiceMonitor is made where its type is installed, also when that happens later. */
-class ServiceMonitorIT {
-  @RegisterExtension static final Scenario SCENARIO = new Scenario();
-
+abstract class ServiceMonitorChecks {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final String TYPE = "crd servicemonitors.monitoring.coreos.com";
 
@@ -40,12 +39,11 @@ class ServiceMonitorIT {
       """;
 
   @BeforeAll
-  static void operatorWithoutTheType() {
+  static void withoutTheType() {
     uninstall();
     Assumptions.assumeTrue(
         SCENARIO.attempt("get " + TYPE).exit() != 0,
         "somebody's ServiceMonitors are installed here, and are not taken away for a test");
-    Kubernetes.get().withOperator();
   }
 
   /** What an earlier run of this test may have left, too; nobody else's. */
@@ -56,10 +54,7 @@ class ServiceMonitorIT {
 
   @Test
   void aServiceMonitorIsCreatedWithItsCrdAndDeletedByTheSpec() {
-    var cluster = new Cluster(SCENARIO, "demo");
-    cluster.apply("{replicas: 1, storage: {size: 1Gi}}");
-    cluster.awaitSettled(1);
-    var pods = cluster.pods();
+    var pods = CLUSTER.pods();
     var checker = Checker.start(SCENARIO, "demo");
 
     long installed = System.nanoTime();
@@ -78,8 +73,8 @@ class ServiceMonitorIT {
     awaitMonitors("");
     off(false);
     awaitMonitors("servicemonitor.monitoring.coreos.com/demo\n");
-    cluster.awaitSettled(1);
-    assertEquals(pods, cluster.pods(), "no pod is made anew");
+    CLUSTER.awaitSettled(1);
+    assertEquals(pods, CLUSTER.pods(), "no pod is made anew");
 
     System.out.printf(
         "ServiceMonitor %.1f s after its type was installed; %s%n", noticed, checker.finish());

@@ -1,5 +1,7 @@
 package dev.kelvin.e2e;
 
+import static dev.kelvin.e2e.ThreeMembersIT.CLUSTER;
+import static dev.kelvin.e2e.ThreeMembersIT.SCENARIO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Duration;
@@ -8,25 +10,18 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Pods, a process, volumes and the status are lost while one client writes: the cluster stays the
  * same one.
  */
-class LostPodsIT {
-  @RegisterExtension static final Scenario SCENARIO = new Scenario();
-
-  private static final Cluster CLUSTER = new Cluster(SCENARIO, "demo");
+abstract class LostPodsChecks {
 
   private static String id;
   private static Checker checker;
 
   @BeforeAll
-  static void threeMembers() {
-    Kubernetes.get().withOperator();
-    CLUSTER.apply("{replicas: 3, storage: {size: 1Gi}}");
-    CLUSTER.awaitSettled(3);
+  static void startChecker() {
     id = CLUSTER.status().clusterId();
     checker = Checker.start(SCENARIO, "demo");
   }

@@ -1,5 +1,7 @@
 package dev.kelvin.e2e;
 
+import static dev.kelvin.e2e.ThreeMembersIT.CLUSTER;
+import static dev.kelvin.e2e.ThreeMembersIT.SCENARIO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -7,24 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.HashMap;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * The image of a whole cluster is changed while a client writes: to a good one, and to a bad one.
  */
-class RolloutIT {
-  @RegisterExtension static final Scenario SCENARIO = new Scenario();
-
-  private static final Cluster CLUSTER = new Cluster(SCENARIO, "demo");
-
-  @BeforeAll
-  static void threeMembers() {
-    Kubernetes.get().withOperator();
-    CLUSTER.apply("{replicas: 3, storage: {size: 1Gi}}");
-    CLUSTER.awaitSettled(3);
-  }
+abstract class RolloutChecks {
 
   /**
    * A slow machine can cause an election at any time, and the rollout then needs more or fewer
@@ -35,7 +25,7 @@ class RolloutIT {
     var checker = Checker.start(SCENARIO, "demo");
     var other = '"' + Kubernetes.OTHER_VERSION + '"';
     assertTrue(
-        Stream.of(other, "null", other).anyMatch(RolloutIT::rollsOutWithOneTransfer),
+        Stream.of(other, "null", other).anyMatch(RolloutChecks::rollsOutWithOneTransfer),
         "each rollout had an election, or not exactly one transfer");
     System.out.println("another image: " + checker.finish());
   }

@@ -1,0 +1,86 @@
+package dev.kelvin.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** The operator of the last release, with its clusters, is upgraded to this build. */
+@Isolated("replaces the operator")
+class UpgradeIT {
+  @RegisterExtension static final Scenario SCENARIO = new Scenario();
+
+  private static final String RELEASE_COMMIT = "4eead354";
+
+  /** What that release calls itself. */
+  private static final String RELEASE_TAG = "0.1.0-SNAPSHOT";
+
+  private final Shell shell = Kubernetes.get().shell();
+  private final Cluster demo = new Cluster(SCENARIO, "demo");
+  private final Cluster pinned = new Cluster(SCENARIO, "pinned");
+
+  @Test
+  void aClusterGetsTheNewImageUnderLoadUnlessItNamesAVersion() {
+    assumeFalse(Kubernetes.given(), "copies the images of the last release into K3s");
+    installRelease();
+    SCENARIO.claim("backups");
+    demo.apply(
+        "{replicas: 3, tls: {}, auth: {}, storage: {size: 1Gi}, backup: {target: {claimName: backups}, testSchedule: never}}");
+    pinned.apply("{replicas: 1, storage: {size: 1Gi}, version: %s}".formatted(RELEASE_TAG));
+    demo.awaitSettled(3);
+    pinned.awaitSettled(1);
+    assertEquals(RELEASE_TAG, demo.field("version"));
+    var before = demo.status();
+    var pods = demo.pods();
+    var pinnedPods = pinned.pods();
+    var root = "root:" + demo.rootPassword();
+    var checker = Checker.startWithTls(SCENARIO, "demo", root);
+
+    Kubernetes.get().withOperator();
+
+    demo.awaitField("version", Project.version());
+    demo.awaitSettled(3);
+    System.out.println("upgraded from the last release: " + checker.finish());
+    demo.pods().forEach((name, uid) -> assertNotEquals(pods.get(name), uid, name));
+    assertEquals(before.members(), demo.status().members());
+    assertEquals(before.clusterId(), demo.status().clusterId());
+    pinned.awaitSettled(1);
+    assertEquals(pinnedPods, pinned.pods());
+    assertEquals(RELEASE_TAG, pinned.field("version"));
+    theBackupGoesOnWithoutAGap(root);
+  }
+
+  private void installRelease() {
+    var checkout =
+        shell
+            .run("scripts/released %s images".formatted(RELEASE_COMMIT))
+            .lines()
+            .toList()
+            .getLast();
+    Kubernetes.importImages("kelvin/node:%1$s kelvin/operator:%1$s".formatted(RELEASE_TAG));
+    Kubernetes.get().withoutOperator();
+    shell.run(
+        "helm install %s '%s/charts/kelvin-operator' --namespace %s --create-namespace --wait"
+            .formatted(Kubernetes.RELEASE, checkout, Kubernetes.OPERATOR_NAMESPACE));
+  }
+
+  private void theBackupGoesOnWithoutAGap(String root) {
+    var put = demo.kelvin(root, "put last write -w json").output();
+    long revision = Long.parseLong(put.replaceAll("(?s).*\"revision\":(\\d+).*", "$1"));
+    Await.until(
+        "the last write is backed up",
+        Duration.ofMinutes(5),
+        () -> demo.field("backup.restorableTo.revision"),
+        reached -> !reached.isEmpty() && Long.parseLong(reached) >= revision);
+    assertEquals("1", demo.field("backup.restorableFrom.revision"));
+    var verified =
+        SCENARIO.kubectl(
+            "exec deployment/demo-backup -- kelvin backup verify file:///var/lib/kelvin-backup");
+    assertTrue(verified.contains("The test restore succeeded"), verified);
+  }
+}
