@@ -18,8 +18,7 @@ NODE_TESTS = $(RUN_TESTS) -pl backup -am compile -Dmaven.main.skip -Dprotobuf.sk
 E2E_TESTS = $(RUN_TESTS) -Pe2e -pl e2e -am verify -Dtest=none $(E2E_OPTIONS)
 ALL_TAGS = '-Dkelvin.test.tags=any() | none()'
 # The tests that are too long for every run of CI. `make turn` runs one, and `make soak` all.
-TURNS = turn-perf turn-heap turn-0.1.0 turn-0.2.0 turn-operator-faults turn-many-clusters turn-api-server \
-  turn-upgrade turn-tutorial
+TURNS = turn-perf turn-heap turn-0.1.0 turn-0.2.0 turn-operator-faults turn-many-clusters turn-api-server
 
 # Simulation: how many fresh seeds, or the one to replay.
 SEEDS ?= 1000
@@ -42,7 +41,7 @@ VERSION ?=
 
 .DEFAULT_GOAL := help
 .PHONY: help run test test-slow test-packages compatibility soak sim chaos differential fuzz bench image package install \
-  charts release e2e manifests references format clean jdk turn $(TURNS)
+  charts release e2e manifests references format clean jdk last-release turn $(TURNS)
 
 help: ## lists the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -76,6 +75,9 @@ test-packages: jdk ## installs the archive and the Debian package in containers 
 	$(BUILD) -pl backup -am
 	$(E2E_TESTS) -Dit.test=PackagesIT
 
+last-release: jdk
+	@JAVA_HOME="$(JDK)" scripts/released 4eead354
+
 compatibility: jdk ## upgrades a cluster of the last release to this build, and takes the upgrade back
 	$(BUILD) -pl backup -am
 	$(NODE_TESTS) -Dit.test=RollingUpgrade
@@ -104,9 +106,7 @@ turn-perf turn-heap turn-0.1.0 turn-0.2.0: jdk
 turn-operator-faults: TURN = OperatorFaultsIT
 turn-many-clusters: TURN = ManyClustersIT
 turn-api-server: TURN = ApiServerIT\#objectsAreCreatedAboutAsFastAsOnEtcd
-turn-upgrade: TURN = UpgradeIT
-turn-tutorial: TURN = TutorialIT
-turn-operator-faults turn-many-clusters turn-api-server turn-upgrade turn-tutorial:
+turn-operator-faults turn-many-clusters turn-api-server:
 	@$(MAKE) --no-print-directory e2e 'TEST=$(TURN)' "E2E_OPTIONS=$(ALL_TAGS)"
 
 sim: jdk ## simulates clusters with faults: SEEDS=1000 clusters, or one again with SEED=n
@@ -155,7 +155,7 @@ e2e: jdk ## tests on a real Kubernetes: K3s in Docker, or KUBECONFIG with E2E_KU
 	@[ "$$E2E_KUBECONFIG" = true ] || docker version >/dev/null 2>&1 || { echo "make e2e: needs Docker to start K3s in," \
 	  "and none answers; or a cluster: E2E_KUBECONFIG=true KUBECONFIG=FILE" >&2; exit 1; }
 	@[ "$$E2E_KUBECONFIG" = true ] || $(BUILD_IMAGES)
-	$(E2E_TESTS) '-Dit.test=$(if $(TEST),$(TEST),*IT,!PackagesIT,!OperatorFaultsIT,!ManyClustersIT,!UpgradeIT,!TutorialIT)'
+	$(E2E_TESTS) '-Dit.test=$(if $(TEST),$(TEST),*IT,!PackagesIT,!OperatorFaultsIT,!ManyClustersIT)'
 
 manifests: ## writes deploy/kelvin-operator.yaml, and the copy of crds/ in the chart (needs helm)
 	@scripts/manifests

@@ -7,13 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** The charts as Helm sees them: their life on a cluster, and what is made from them. */
 @Isolated("replaces the operator")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ChartsIT {
   @RegisterExtension static final Scenario SCENARIO = new Scenario();
 
@@ -58,6 +62,7 @@ class ChartsIT {
   }
 
   @Test
+  @Order(1)
   void theUrlOfARepositoryInstallsTheOperatorWithoutHelm() {
     Kubernetes.get().withoutOperator();
     var own = "-l app.kubernetes.io/name=kelvin-operator";
@@ -95,6 +100,7 @@ class ChartsIT {
   }
 
   @Test
+  @Order(2)
   void packagedChartsInstallAndTestThemselves() {
     Kubernetes.get().withoutOperator();
     shell.run("helm package --destination %s charts/*".formatted(directory));
@@ -105,21 +111,16 @@ class ChartsIT {
     shell.run("helm test kelvin-operator --namespace " + Kubernetes.OPERATOR_NAMESPACE);
     var namespace = SCENARIO.namespace();
     shell.run(
-        "helm install packaged %s/kelvin-cluster-*.tgz --namespace %s --set replicas=1,storage.whenDeleted=Delete,podLabels.team=a"
+        "helm install demo %s/kelvin-cluster-*.tgz --namespace %s --set replicas=1,storage.size=1Gi,storage.whenDeleted=Delete,podLabels.team=a"
             .formatted(directory, namespace));
-    assertEquals("a", SCENARIO.kubectl("get pod packaged-0 -o jsonpath={.metadata.labels.team}"));
-    shell.run("helm test packaged --namespace " + namespace);
-    shell.run("helm uninstall packaged --wait --namespace " + namespace);
+    assertTrue(new Cluster(SCENARIO, "demo").status().is("Ready"), "when Helm returns");
+    assertEquals("a", SCENARIO.kubectl("get pod demo-0 -o jsonpath={.metadata.labels.team}"));
+    shell.run("helm test demo --namespace " + namespace);
+    theClusterOutlivesTheOperatorsChartAndItsUpgrade();
   }
 
-  @Test
-  void aClusterIsReadyWhenHelmReturnsAndOutlivesTheOperatorsChartAndItsUpgrade() {
-    Kubernetes.get().withOperator();
-    shell.run(
-        "helm install demo charts/kelvin-cluster --wait --namespace %s --set replicas=1 --set storage.size=1Gi --set storage.whenDeleted=Delete"
-            .formatted(SCENARIO.namespace()));
+  private void theClusterOutlivesTheOperatorsChartAndItsUpgrade() {
     var cluster = new Cluster(SCENARIO, "demo");
-    assertTrue(cluster.status().is("Ready"));
     var pod = cluster.awaitReadyPod("demo-0");
     var checker = Checker.start(SCENARIO, "demo");
 

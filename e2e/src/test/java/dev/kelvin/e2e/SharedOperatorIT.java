@@ -64,6 +64,7 @@ class SharedOperatorIT {
     cluster.awaitSettled(1);
     shell.run(
         "kubectl --namespace %s wait --for=condition=Ready --timeout=2m kv/demo".formatted(OTHER));
+    nobodyButTheNamespacesOwnPodsIsLetInUnlessTheSpecSaysSo(cluster);
 
     shell.run("kubectl delete namespace " + GONE);
     SCENARIO.kubectl("rollout restart deployment/one-kelvin-operator");
@@ -77,18 +78,13 @@ class SharedOperatorIT {
   }
 
   /** The policy is looked at, for not every Kubernetes enforces one. */
-  @Test
-  void nobodyButTheNamespacesOwnPodsIsLetInUnlessTheSpecSaysSo() {
-    var cluster = new Cluster(SCENARIO, "closed");
-    cluster.apply("{replicas: 1, storage: {size: 1Gi}}");
-    cluster.awaitSettled(1);
-    var clients = "get networkpolicy closed-peers --output jsonpath='{.spec.ingress[0].from}'";
+  private static void nobodyButTheNamespacesOwnPodsIsLetInUnlessTheSpecSaysSo(Cluster cluster) {
+    var clients = "get networkpolicy demo-peers --output jsonpath='{.spec.ingress[0].from}'";
     assertEquals("[{\"podSelector\":{}}]", SCENARIO.kubectl(clients));
     cluster.patch(
         "{\"network\": {\"from\": [{\"namespaceSelector\": {\"matchLabels\": {\"team\": \"a\"}}}]}}");
     cluster.awaitSettled(1);
     assertEquals(
         "[{\"namespaceSelector\":{\"matchLabels\":{\"team\":\"a\"}}}]", SCENARIO.kubectl(clients));
-    SCENARIO.kubectl("delete kv closed");
   }
 }
