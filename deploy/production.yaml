@@ -19,6 +19,7 @@ spec:
     autoCompactionRetention: 1h
   pod:
     # Never two members on one machine. The operator also spreads them over zones, where there are some.
+    # The label instance must have the name of this KvCluster.
     affinity:
       podAntiAffinity:
         requiredDuringSchedulingIgnoredDuringExecution:

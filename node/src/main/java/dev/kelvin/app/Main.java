@@ -12,6 +12,7 @@ import dev.kelvin.app.server.Launch;
 import dev.kelvin.app.server.NodeFactory;
 import dev.kelvin.app.server.NodeStarter;
 import dev.kelvin.app.server.StopSignals;
+import dev.kelvin.commandline.Version;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import java.io.PrintWriter;
@@ -67,6 +68,7 @@ public final class Main {
       log.warn(parsed.warning());
     }
     log.infof("Opening the data directory %s", options.dataDir());
+    log.infof("Kelvin %s", Version.describe());
     NodeFactory.Running running;
     try {
       running = NodeStarter.factory().start(options);
