@@ -21,19 +21,22 @@ class DamagedDiskIT {
   }
 
   /**
-   * Overwrites some bytes of the oldest table. A compaction must read it before it can delete it.
+   * Overwrites some bytes of the oldest table, until the member has found that. Once is not always
+   * enough: a merge that has those bytes in memory replaces the table with a sound one.
    */
-  private static void rot(String pod) {
+  private static void rot(Cluster cluster, String pod) {
     var command =
         """
-        exec %s -- sh -ec 'cd /var/lib/kelvin/store; cd "$(cat live)"; set -- *.sst; test -f "$1"
+        exec %s -- sh -ec 'cd /var/lib/kelvin
+        if test -f damaged || ! grep -q member=%s identity; then echo found; exit; fi
+        cd store; cd "$(cat live)"; set -- *.sst; test -f "$1"
         printf rotten | dd of="$1" bs=1 seek=8 conv=notrunc'"""
-            .formatted(pod);
+            .formatted(pod, cluster.status().members().get(pod));
     Await.until(
-        pod + " has a table",
-        Duration.ofMinutes(2),
+        pod + " finds its damage",
+        Duration.ofMinutes(3),
         () -> SCENARIO.attempt(command),
-        said -> said.exit() == 0);
+        said -> said.output().contains("found"));
   }
 
   private static String files(String pod) {
@@ -47,7 +50,7 @@ class DamagedDiskIT {
     var cluster = start("demo", 3);
     var before = cluster.status().members();
     var checker = Checker.start(SCENARIO, "demo");
-    rot("demo-1");
+    rot(cluster, "demo-1");
     cluster.await(
         "demo-1 is a new member", status -> status.is("Ready") && !status.members().equals(before));
     System.out.println("a damaged member is replaced: " + checker.finish());
@@ -56,8 +59,8 @@ class DamagedDiskIT {
     var members = cluster.status().members();
     // Otherwise the first could be replaced before the second one has found its damage.
     cluster.patch("{\"paused\": true}");
-    rot("demo-0");
-    rot("demo-2");
+    rot(cluster, "demo-0");
+    rot(cluster, "demo-2");
     cluster.awaitSaid("Degraded", "QuorumLost", "nothing is deleted");
     var kept = files("demo-0") + files("demo-2");
     cluster.patch("{\"paused\": false}");
@@ -71,7 +74,7 @@ class DamagedDiskIT {
   void theOnlyMemberIsLeftAlone() {
     var cluster = start("only", 1);
     var member = cluster.status().members().get("only-0");
-    rot("only-0");
+    rot(cluster, "only-0");
     cluster.awaitSaid("Stalled", "DataDamaged", "nothing is deleted");
     assertTrue(files("only-0").contains("member=" + member));
     cluster.delete();

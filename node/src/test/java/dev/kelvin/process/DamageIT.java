@@ -74,14 +74,17 @@ class DamageIT {
       Kv.put(node, "k", VALUE);
       Kv.put(node, "later", "v");
       node.stop();
+      // A check links the tables into a folder that is gone a moment later.
+      var tables = FileStoreDirectory.liveDatabase(node.storeDirectory()).orElseThrow();
       for (var suffix : List.of(".sst", ".seg")) {
+        var folder = suffix.equals(".sst") ? tables : dir.resolve("n1/raft");
         node.start(OFTEN, WAIT).awaitReady();
         assertEquals(VALUE, Kv.read(node, "k"));
-        var rotten = flip(dir.resolve("n1"), suffix, VALUE);
+        var rotten = flip(folder, suffix, VALUE);
         assertEquals(1, node.awaitExit());
         awaitDamaged(node, suffix);
         node.stop();
-        flip(dir.resolve("n1"), suffix, rotten);
+        flip(folder, suffix, rotten);
       }
     }
   }
