@@ -4,8 +4,11 @@ import static dev.kelvin.app.metrics.Exposition.Type.COUNTER;
 import static dev.kelvin.app.metrics.Exposition.Type.HISTOGRAM;
 
 import dev.kelvin.api.etcd.wire.CallMeters;
+import dev.kelvin.proto.v1.KeyValueGrpc;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
+import java.util.List;
+import java.util.Set;
 
 /**
  * Writes the metrics of the client port's gRPC calls, under the names that etcd and its Go library
@@ -13,6 +16,23 @@ import io.grpc.Status;
  */
 final class CallMetrics {
   private static final double ETCD_FIRST_BOUND_SECONDS = .005;
+
+  /**
+   * Calls that wait for other clients or for an election, hash a password, or go through all keys.
+   * etcd's alert for slow requests would fire on them. Kelvin's services for tools are like these.
+   */
+  private static final Set<String> LONG_CALLS =
+      Set.of(
+          "Lock",
+          "Campaign",
+          "MoveLeader",
+          "MemberRemove",
+          "Authenticate",
+          "UserAdd",
+          "UserChangePassword",
+          "Compact",
+          "Hash",
+          "HashKV");
 
   private CallMetrics() {}
 
@@ -48,11 +68,27 @@ final class CallMetrics {
       }
     }
     page.family(HISTOGRAM, "grpc_server_handling_seconds", "Time from a unary call to its end.");
+    durations(page, methods, false);
+    page.family(
+        HISTOGRAM,
+        "kelvin_grpc_long_call_seconds",
+        "The same for calls that take long on a healthy node.");
+    durations(page, methods, true);
+  }
+
+  private static void durations(
+      Exposition page, List<CallMeters.Method> methods, boolean longOnes) {
     for (var method : methods) {
-      if (method.type() == MethodType.UNARY) {
+      if (method.type() == MethodType.UNARY && isLong(method) == longOnes) {
         page.value(method.seconds().snapshot().from(ETCD_FIRST_BOUND_SECONDS), labels(method));
       }
     }
+  }
+
+  private static boolean isLong(CallMeters.Method method) {
+    return LONG_CALLS.contains(method.name())
+        || (method.service().startsWith("kelvin.")
+            && !method.service().equals(KeyValueGrpc.SERVICE_NAME));
   }
 
   private static String[] labels(CallMeters.Method method) {

@@ -6,6 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import io.netty.channel.Channel;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -142,7 +143,7 @@ public final class CallMeters extends ServerStreamTracer.Factory {
 
   @Override
   public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
-    var tracer = new Tracer();
+    var tracer = new Tracer(GrpcStream.current().channel());
     GrpcStream.current().tracer(tracer);
     return tracer;
   }
@@ -150,7 +151,12 @@ public final class CallMeters extends ServerStreamTracer.Factory {
   /** Counts one call that grpc-java handles. */
   final class Tracer extends ServerStreamTracer {
     private final long begin = System.nanoTime();
+    private final Channel connection;
     private Method method;
+
+    private Tracer(Channel connection) {
+      this.connection = connection;
+    }
 
     @Override
     public void serverCallStarted(ServerCallInfo<?, ?> call) {
@@ -196,7 +202,10 @@ public final class CallMeters extends ServerStreamTracer.Factory {
     @Override
     public void streamClosed(Status status) {
       if (method != null) {
-        method.handled[status.getCode().value()].increment();
+        // grpc-java calls a broken connection unavailable, but the node has not failed.
+        var code =
+            status.isOk() || connection.isActive() ? status.getCode() : Status.Code.CANCELLED;
+        method.handled[code.value()].increment();
         if (method.type() == MethodDescriptor.MethodType.UNARY) {
           method.seconds.recordSince(begin);
         }
