@@ -15,9 +15,9 @@ import java.util.List;
  * (docs/internals/log-format.md).
  *
  * <p>One thread writes: only it calls {@link #append}, {@link #sync}, {@link #truncatePrefix},
- * {@link #reset} and {@link #close}. Any thread can read at the same time. Entries are readable
- * once they are appended, and durable once {@link #sync} has returned. After a failed write or
- * sync, every later write fails with {@link FatalLogException}.
+ * {@link #dropSpares}, {@link #reset} and {@link #close}. Any thread can read at the same time.
+ * Entries are readable once they are appended, and durable once {@link #sync} has returned. After a
+ * failed write or sync, every later write fails with {@link FatalLogException}.
  */
 public final class DurableLog implements EntrySource, AutoCloseable {
   private static final int BUFFER = 1 << 16;
@@ -389,6 +389,11 @@ public final class DurableLog implements EntrySource, AutoCloseable {
         });
   }
 
+  /** Keeps only one file for reuse. */
+  public void dropSpares() {
+    change(files::dropSpares);
+  }
+
   /**
    * Replaces the log by an empty one that begins after the last entry of a snapshot. The empty log
    * is durable. It keeps term and vote, and raises the commit index to that of the snapshot if it
@@ -433,6 +438,11 @@ public final class DurableLog implements EntrySource, AutoCloseable {
       // A missing spare does no harm: the space is then allocated when the next segment begins, and
       // an error is reported there.
     }
+  }
+
+  /** The size of a new segment. */
+  public long segmentBytes() {
+    return files.segmentSize(0);
   }
 
   /** Number of live segments. */

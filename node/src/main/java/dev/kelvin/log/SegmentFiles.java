@@ -233,7 +233,15 @@ final class SegmentFiles {
       } else {
         disk.delete(s.name());
       }
+      // A power loss could otherwise keep an older name and lose a newer one, and so leave a gap.
+      disk.sync();
     }
-    disk.sync();
+  }
+
+  /** Deletes all spares but one. */
+  void dropSpares() throws IOException {
+    for (String spare : disk.list().stream().filter(n -> n.endsWith(SPARE)).skip(1).toList()) {
+      disk.delete(spare);
+    }
   }
 }

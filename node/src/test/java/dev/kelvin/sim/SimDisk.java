@@ -14,10 +14,10 @@ import java.util.TreeMap;
 
 /**
  * A directory in memory that can lose power. What was forced stays; of what was not, each sector is
- * kept, lost, torn or garbled as the seed has it, and directory operations are kept up to some
- * point. A force that fails leaves what was written in the cache alone, where it passes for
- * written, as ext4 and XFS do (Rebello et al., "Can applications recover from fsync failures?"). A
- * process that only died is simulated by opening again without {@link #crash}.
+ * kept, lost, torn or garbled as the seed has it, and of the directory operations the first or the
+ * last ones are kept. A force that fails leaves what was written in the cache alone, where it
+ * passes for written, as ext4 and XFS do (Rebello et al., "Can applications recover from fsync
+ * failures?"). A process that only died is simulated by opening again without {@link #crash}.
  */
 public final class SimDisk implements Disk {
   private static final int SECTOR = 512;
@@ -99,7 +99,8 @@ public final class SimDisk implements Disk {
     generation++;
     operationsLeft = Long.MAX_VALUE;
     int kept = random.nextInt(pending.size() + 1);
-    pending.subList(0, kept).forEach(Runnable::run);
+    int first = generation % 2 == 0 ? pending.size() - kept : 0;
+    pending.subList(first, first + kept).forEach(Runnable::run);
     pending.clear();
     names = new HashMap<>(durableNames);
     // In the order of names, so that a seed always means the same.
@@ -163,20 +164,24 @@ public final class SimDisk implements Disk {
     meanwhile = () -> {};
     other.run();
     step();
-    find(from);
+    Inode f = find(from);
     if (names.containsKey(to)) {
       throw new AssertionError(from + " would replace " + to);
     }
     names.put(to, names.remove(from));
-    pending.add(() -> durableNames.put(to, durableNames.remove(from)));
+    pending.add(
+        () -> {
+          durableNames.values().remove(f);
+          durableNames.put(to, f);
+        });
   }
 
   @Override
   public void delete(String name) throws IOException {
     step();
-    find(name);
+    Inode f = find(name);
     names.remove(name);
-    pending.add(() -> durableNames.remove(name));
+    pending.add(() -> durableNames.values().remove(f));
   }
 
   @Override
