@@ -35,10 +35,13 @@ public final class MessageCodec {
   /** The formats that this build reads and writes. Two nodes use the newest one that both know. */
   public static final int MIN_VERSION = 1;
 
-  public static final int MAX_VERSION = 2;
+  public static final int MAX_VERSION = 3;
 
   /** The first format that has {@link Synced}. */
   static final int SYNCED_VERSION = 2;
+
+  /** The first format that has {@link HeartbeatResponse#persisted}. */
+  private static final int PERSISTED_VERSION = 3;
 
   private static final int VOTE_REQUEST = 1;
   private static final int VOTE_RESPONSE = 2;
@@ -109,7 +112,7 @@ public final class MessageCodec {
     out.u8(version);
     for (var message : messages) {
       if (version >= SYNCED_VERSION || !(message instanceof Consensus(Synced _))) {
-        encode(message, out);
+        encode(version, message, out);
       }
     }
     return out.toByteString();
@@ -127,14 +130,14 @@ public final class MessageCodec {
     }
     var messages = new ArrayList<PeerMessage>();
     while (!in.atEnd()) {
-      messages.add(decode(in));
+      messages.add(decode(version, in));
     }
     return messages;
   }
 
-  private static void encode(PeerMessage message, ByteWriter out) {
+  private static void encode(int version, PeerMessage message, ByteWriter out) {
     switch (message) {
-      case Consensus(var consensus) -> encode(consensus, out);
+      case Consensus(var consensus) -> encode(version, consensus, out);
       case Forward m -> {
         head(out, FORWARD, m.from(), m.to()).i64(m.term()).bool(m.membership());
         longs(m.requests(), out);
@@ -149,7 +152,7 @@ public final class MessageCodec {
     }
   }
 
-  private static void encode(Message message, ByteWriter out) {
+  private static void encode(int version, Message message, ByteWriter out) {
     switch (message) {
       case VoteRequest m ->
           head(out, VOTE_REQUEST, m)
@@ -174,7 +177,12 @@ public final class MessageCodec {
               .i64(m.hintIndex())
               .i64(m.hintTerm());
       case Heartbeat m -> head(out, HEARTBEAT, m).i64(m.commit()).i64(m.round());
-      case HeartbeatResponse m -> head(out, HEARTBEAT_RESPONSE, m).i64(m.round());
+      case HeartbeatResponse m -> {
+        head(out, HEARTBEAT_RESPONSE, m).i64(m.round());
+        if (version >= PERSISTED_VERSION) {
+          out.i64(m.persisted());
+        }
+      }
       case InstallSnapshot m -> {
         head(out, INSTALL_SNAPSHOT, m).i64(m.snapshot().index()).i64(m.snapshot().term());
         longs(m.snapshot().membership().voters(), out);
@@ -206,7 +214,7 @@ public final class MessageCodec {
     longs(values.stream().mapToLong(Long::longValue).toArray(), out);
   }
 
-  private static PeerMessage decode(ByteReader in) {
+  private static PeerMessage decode(int version, ByteReader in) {
     int type = in.u8();
     long from = in.i64();
     long to = in.i64();
@@ -217,7 +225,7 @@ public final class MessageCodec {
     if (type == FORWARD) {
       return forward(in, from, to, term);
     }
-    return new Consensus(consensus(in, type, from, to, term));
+    return new Consensus(consensus(version, in, type, from, to, term));
   }
 
   private static Forward forward(ByteReader in, long from, long to, long term) {
@@ -230,7 +238,8 @@ public final class MessageCodec {
     return new Forward(from, to, term, membership, requests, commands);
   }
 
-  private static Message consensus(ByteReader in, int type, long from, long to, long term) {
+  private static Message consensus(
+      int version, ByteReader in, int type, long from, long to, long term) {
     return switch (type) {
       case VOTE_REQUEST ->
           new VoteRequest(
@@ -240,7 +249,13 @@ public final class MessageCodec {
       case APPEND_RESPONSE ->
           new AppendResponse(from, to, term, in.bool(), in.i64(), in.i64(), in.i64());
       case HEARTBEAT -> new Heartbeat(from, to, term, in.i64(), in.i64());
-      case HEARTBEAT_RESPONSE -> new HeartbeatResponse(from, to, term, in.i64());
+      case HEARTBEAT_RESPONSE ->
+          new HeartbeatResponse(
+              from,
+              to,
+              term,
+              in.i64(),
+              version >= PERSISTED_VERSION ? in.i64() : HeartbeatResponse.UNKNOWN);
       case INSTALL_SNAPSHOT ->
           new InstallSnapshot(from, to, term, new SnapshotMeta(in.i64(), in.i64(), membership(in)));
       case READ_INDEX_REQUEST -> new ReadIndexRequest(from, to, term, in.i64());

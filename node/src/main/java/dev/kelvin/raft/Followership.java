@@ -29,7 +29,8 @@ final class Followership {
   void handle(Message.Heartbeat heartbeat) {
     log.commitTo(heartbeat.commit());
     out.send(
-        new Message.HeartbeatResponse(member, heartbeat.from(), durable.term(), heartbeat.round()));
+        new Message.HeartbeatResponse(
+            member, heartbeat.from(), durable.term(), heartbeat.round(), log.persistedIndex()));
   }
 
   void handle(Message.Synced synced) {

@@ -240,7 +240,7 @@ final class Leadership {
     }
     peer.heartbeatAnswered(log.lastIndex());
     if (!peer.learner) {
-      reads.acknowledge(response.from(), response.round());
+      reads.acknowledge(response.from(), response.round(), response.persisted());
       finishReads();
     }
   }
@@ -248,6 +248,7 @@ final class Leadership {
   void handle(Message.ReadIndexRequest request, boolean shortcuts) {
     if (shortcuts
         && settledTrio()
+        && !stalled()
         && request.term() == term
         && membership.voters().contains(request.from())) {
       // The request proves what the sender's answer to a heartbeat would prove.
@@ -275,6 +276,16 @@ final class Leadership {
     return true;
   }
 
+  /** Whether announced entries wait for followers that are in trouble. */
+  private boolean stalled() {
+    return announced > log.commit() && !allKeepUp();
+  }
+
+  /** Whether followers may commit by themselves, if the caller allows shortcuts. */
+  boolean mayAnnounce() {
+    return settledTrio() && allKeepUp();
+  }
+
   /** No member has committed more than this, unless there is a later leader. */
   private long readIndex() {
     return Math.max(log.commit(), announced);
@@ -299,6 +310,14 @@ final class Leadership {
   private void finishReads() {
     while (reads.confirmed(membership.voters(), config.member())) {
       long index = reads.index();
+      if (index > log.commit() && stalled()) {
+        // The entries may never be committed. A follower has committed only what it has written.
+        long persisted = reads.persistedByOthers(membership.voters(), config.member());
+        if (persisted < 0) {
+          return;
+        }
+        index = Math.clamp(persisted, log.commit(), index);
+      }
       for (ReadRounds.Read read : reads.finish()) {
         answer(read, index);
       }
@@ -427,8 +446,10 @@ final class Leadership {
    * @return whether the number was used
    */
   boolean flush(long nextRound, int maxRounds, boolean shortcuts) {
-    boolean announces = shortcuts && settledTrio() && allKeepUp();
+    boolean announces = shortcuts && mayAnnounce();
     boolean roundStarted = false;
+    // A stalled round may be over, because its entries are committed.
+    finishReads();
     if (committedInTerm() && reads.startable(maxRounds)) {
       reads.start(nextRound, readIndex());
       roundStarted = true;

@@ -74,7 +74,16 @@ public sealed interface Message {
    */
   record Heartbeat(long from, long to, long term, long commit, long round) implements Message {}
 
-  record HeartbeatResponse(long from, long to, long term, long round) implements Message {}
+  /**
+   * Answers a {@link Heartbeat}.
+   *
+   * @param persisted index up to which the sender's log is durable; {@link #UNKNOWN} if its release
+   *     does not tell
+   */
+  record HeartbeatResponse(long from, long to, long term, long round, long persisted)
+      implements Message {
+    public static final long UNKNOWN = Long.MAX_VALUE;
+  }
 
   /**
    * Tells a follower to install a snapshot. The transport sends it with the snapshot's files, and

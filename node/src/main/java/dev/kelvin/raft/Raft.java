@@ -265,6 +265,11 @@ public final class Raft {
     shortcuts = allowed;
   }
 
+  /** Whether this member leads, and takes the shortcuts now. */
+  public boolean takesShortcuts() {
+    return shortcuts && isLeader() && leadership().mayAnnounce();
+  }
+
   /** Hint that messages to a member were lost. The leader then probes that member's log again. */
   public void peerUnreachable(long member) {
     if (isLeader()) {

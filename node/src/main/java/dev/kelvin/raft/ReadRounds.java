@@ -19,6 +19,10 @@ final class ReadRounds {
 
   private record Round(long number, long index, List<Read> served) {}
 
+  private record Answer(long round, long persisted) {}
+
+  private static final Answer NONE = new Answer(0, 0);
+
   /** Further reads are refused while this many are waiting. */
   static final int MAX_WAITING = 1 << 16;
 
@@ -27,8 +31,8 @@ final class ReadRounds {
   /** The rounds in progress, the oldest first. */
   private final ArrayDeque<Round> rounds = new ArrayDeque<>();
 
-  /** The newest round that each voter has answered. */
-  private final Map<Long, Long> acknowledged = new HashMap<>();
+  /** Each voter's answer to the newest round that it has answered. */
+  private final Map<Long, Answer> acknowledged = new HashMap<>();
 
   /**
    * @return false if too many reads are waiting
@@ -56,10 +60,31 @@ final class ReadRounds {
   }
 
   /** Called when a voter has answered a heartbeat. */
-  void acknowledge(long voter, long answered) {
-    if (answered <= round()) {
-      acknowledged.merge(voter, answered, Math::max);
+  void acknowledge(long voter, long answered, long persisted) {
+    if (answered <= round() && answered > answerOf(voter).round) {
+      acknowledged.put(voter, new Answer(answered, persisted));
     }
+  }
+
+  private Answer answerOf(long voter) {
+    return acknowledged.getOrDefault(voter, NONE);
+  }
+
+  /**
+   * Returns the highest index that any other voter had written when it confirmed the oldest round;
+   * -1 until all of them have done so.
+   */
+  long persistedByOthers(Set<Long> voters, long self) {
+    long highest = 0;
+    for (long voter : voters) {
+      if (voter != self) {
+        if (answerOf(voter).round < rounds.getFirst().number) {
+          return -1;
+        }
+        highest = Math.max(highest, answerOf(voter).persisted);
+      }
+    }
+    return highest;
   }
 
   /**
@@ -69,9 +94,7 @@ final class ReadRounds {
   boolean confirmed(Set<Long> voters, long self) {
     var oldest = rounds.peek();
     return oldest != null
-        && Quorum.reached(
-            voters,
-            voter -> voter == self || acknowledged.getOrDefault(voter, 0L) >= oldest.number);
+        && Quorum.reached(voters, voter -> voter == self || answerOf(voter).round >= oldest.number);
   }
 
   /** Index at which the reads of the oldest round are linearizable. */

@@ -38,7 +38,7 @@ class MessageCodecTest {
           new Consensus(new AppendRequest(1, 2, 3, 10, 2, 9, List.of())),
           new Consensus(new AppendResponse(1, 2, 3, false, 10, 7, 2)),
           new Consensus(new Heartbeat(1, 2, 3, 4, 5)),
-          new Consensus(new HeartbeatResponse(1, 2, 3, 5)),
+          new Consensus(new HeartbeatResponse(1, 2, 3, 5, HeartbeatResponse.UNKNOWN)),
           new Consensus(
               new InstallSnapshot(
                   1,
@@ -54,6 +54,13 @@ class MessageCodecTest {
   @Test
   void everyMessageComesBackAsItWas() {
     assertEquals(ALL, withoutArrays(MessageCodec.decode(MessageCodec.encode(1, ALL))));
+  }
+
+  @Test
+  void onlyFormat3TellsWhatAFollowerHasWritten() {
+    List<PeerMessage> answer = List.of(new Consensus(new HeartbeatResponse(1, 2, 3, 5, 8)));
+    assertEquals(answer, MessageCodec.decode(MessageCodec.encode(3, answer)));
+    assertEquals(List.of(ALL.get(5)), MessageCodec.decode(MessageCodec.encode(2, answer)));
   }
 
   private static List<PeerMessage> withoutArrays(List<PeerMessage> messages) {
@@ -156,6 +163,6 @@ class MessageCodecTest {
         assertThrows(
             MalformedMessageException.class,
             () -> MessageCodec.decode(ByteString.fromHex("090102")));
-    assertEquals("peer message format 9, this build reads up to 2", e.getMessage());
+    assertEquals("peer message format 9, this build reads up to 3", e.getMessage());
   }
 }

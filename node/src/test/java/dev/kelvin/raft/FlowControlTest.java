@@ -84,7 +84,7 @@ class FlowControlTest {
     propose(net, 4);
     assertEquals(List.of(1), batches(net));
     assertEquals(List.of(), batches(net));
-    net.raft(1).step(new Message.HeartbeatResponse(2, 1, 1, 0));
+    net.raft(1).step(new Message.HeartbeatResponse(2, 1, 1, 0, 0));
     assertEquals(List.of(1), batches(net), "the same once more");
     net.raft(1).step(new Message.AppendResponse(2, 1, 1, true, 2, 0, 0));
     assertEquals(List.of(1, 1, 1), batches(net), "pipelined from now on");

@@ -258,11 +258,11 @@ class PartsTest {
       reads.add(1, 11);
       var voters = Set.of(1L, 2L, 3L);
       assertFalse(reads.confirmed(voters, 1));
-      reads.acknowledge(2, 4);
+      reads.acknowledge(2, 4, 0);
       assertFalse(reads.confirmed(voters, 1), "another round");
-      reads.acknowledge(9, 5);
+      reads.acknowledge(9, 5, 0);
       assertFalse(reads.confirmed(voters, 1), "no voter");
-      reads.acknowledge(2, 5);
+      reads.acknowledge(2, 5, 0);
       assertTrue(reads.confirmed(voters, 1));
       assertFalse(reads.confirmed(voters, 8), "a leader that does not vote counts not itself");
       assertEquals(List.of(new ReadRounds.Read(1, 10)), reads.finish());

@@ -23,13 +23,13 @@ class ReadIndexDissertation64Test {
     net.collect(1);
     // Committed after the round began: a later read must see it.
     net.raft(1).readIndex(11);
-    net.raft(1).step(new Message.HeartbeatResponse(2, 1, 1, 1));
+    net.raft(1).step(new Message.HeartbeatResponse(2, 1, 1, 1, 0));
     net.collect(1);
     assertEquals(List.of(read(10, 1)), reads(net, 1));
-    net.raft(1).step(new Message.HeartbeatResponse(3, 1, 1, 1));
+    net.raft(1).step(new Message.HeartbeatResponse(3, 1, 1, 1, 0));
     net.collect(1);
     assertEquals(1, reads(net, 1).size(), "an answer to the first round says nothing about 11");
-    net.raft(1).step(new Message.HeartbeatResponse(3, 1, 1, 2));
+    net.raft(1).step(new Message.HeartbeatResponse(3, 1, 1, 2, 0));
     net.collect(1);
     assertEquals(List.of(read(10, 1), read(11, 1)), reads(net, 1));
   }
@@ -41,8 +41,8 @@ class ReadIndexDissertation64Test {
     net.settle();
     net.raft(1).readIndex(10);
     net.collect(1);
-    net.raft(1).step(new Message.HeartbeatResponse(4, 1, 1, 1));
-    net.raft(1).step(new Message.HeartbeatResponse(9, 1, 1, 1));
+    net.raft(1).step(new Message.HeartbeatResponse(4, 1, 1, 1, 0));
+    net.raft(1).step(new Message.HeartbeatResponse(9, 1, 1, 1, 0));
     net.collect(1);
     assertTrue(reads(net, 1).isEmpty());
   }
@@ -79,11 +79,11 @@ class ReadIndexDissertation64Test {
     net.settle();
     net.raft(1).readIndex(10);
     net.collect(1);
-    net.raft(1).step(new Message.HeartbeatResponse(4, 1, 1, 1));
+    net.raft(1).step(new Message.HeartbeatResponse(4, 1, 1, 1, 0));
     net.raft(1).membershipApplied(2, Membership.of(List.of(1L, 4L), List.of()));
     net.collect(1);
     assertTrue(reads(net, 1).isEmpty());
-    net.raft(1).step(new Message.HeartbeatResponse(4, 1, 1, 1));
+    net.raft(1).step(new Message.HeartbeatResponse(4, 1, 1, 1, 0));
     net.collect(1);
     assertEquals(List.of(read(10, 2)), reads(net, 1));
   }

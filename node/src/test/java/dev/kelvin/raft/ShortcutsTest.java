@@ -158,6 +158,37 @@ class ShortcutsTest {
     assertEquals(net.node(1).applied, net.node(1).reads.getFirst().index());
   }
 
+  /** Lets time pass in which the followers finish no write. Returns the index of a read then. */
+  private static long readWhileFollowersAreFull(Net net) {
+    for (int tick = 0; tick < 30; tick++) {
+      if (tick == 25) {
+        net.raft(1).readIndex(10);
+      }
+      net.tick(1, 1);
+      hop(net, 1);
+      net.collect(2);
+      net.collect(3);
+      deliver(net);
+    }
+    return net.node(1).reads.isEmpty() ? -1 : net.node(1).reads.getFirst().index();
+  }
+
+  @Test
+  void readsGoOnIfNoFollowerCanWriteWhatWasAnnounced() {
+    var net = group(3);
+    net.propose(1, "never committed");
+    assertEquals(net.node(1).applied, readWhileFollowersAreFull(net));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void noReadMissesWhatOneOfThemHasCommittedBefore(boolean itAnswers) {
+    var net = group(3);
+    net.drop = m -> m instanceof Message.AppendResponse || (!itAnswers && m.from() == 2);
+    assertTrue(writesInOneHop(net));
+    assertEquals(itAnswers ? net.node(2).applied : -1, readWhileFollowersAreFull(net));
+  }
+
   @Test
   void aStrangerOrAnotherTermConfirmsNoRead() {
     var net = group(3);
@@ -175,7 +206,7 @@ class ShortcutsTest {
       net.raft(1).readIndex(context);
       assertEquals(context <= 3, !net.collect(1).isEmpty());
     }
-    net.raft(1).step(new Message.HeartbeatResponse(2, 1, net.raft(1).term(), 2));
+    net.raft(1).step(new Message.HeartbeatResponse(2, 1, net.raft(1).term(), 2, 0));
     net.collect(1);
     assertEquals(
         List.of(1L, 2L), net.node(1).reads.stream().map(Effects.ReadState::context).toList());

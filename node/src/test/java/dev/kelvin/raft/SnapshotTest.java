@@ -58,7 +58,7 @@ class SnapshotTest {
     for (int i = 0; i < 5; i++) {
       net.propose(1, "c" + i);
       net.tick(1, 1);
-      net.raft(1).step(new Message.HeartbeatResponse(3, 1, 1, 0));
+      net.raft(1).step(new Message.HeartbeatResponse(3, 1, 1, 0, 0));
       for (Message message : net.collect(1)) {
         assertTrue(message.to() == 2 || message instanceof Message.Heartbeat, message.toString());
       }
