@@ -6,8 +6,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Finds the shortest round trip to one member from the stamps on all frames. Under load, only a few
- * of thousands show the network alone, so occasional pings would take load for distance.
- * Thread-safe.
+ * of thousands show the network alone, so occasional pings would take load for distance. The member
+ * counts as further away if no frame of a whole period comes near that time. Thread-safe.
  */
 @NullMarked
 final class Distance {
@@ -17,15 +17,24 @@ final class Distance {
   /** Two followers exchange only a few messages, and at a busy moment. */
   private static final int MIN_SAMPLES = 20;
 
+  private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  /** A busy machine does not delay every frame of a period by as much. */
+  private static final long MIN_GROWTH_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
   private long theirNanos;
   private long arrivalNanos;
   private long shortestNanos;
   private long samples;
+  private long periodStartNanos;
+  private long periodShortestNanos;
+  private long periodSamples;
 
   /** Called when the stream changes, because the member may have moved. */
   synchronized void reset() {
     theirNanos = 0;
     samples = 0;
+    periodSamples = 0;
   }
 
   synchronized Stamps stamp(long nowNanos) {
@@ -43,6 +52,21 @@ final class Distance {
     long nanos = nowNanos - stamps.getEchoNanos();
     if (stamps.getEchoNanos() != 0 && nanos > 0) {
       shortestNanos = samples++ == 0 ? nanos : Math.min(shortestNanos, nanos);
+      addToPeriod(nanos, nowNanos);
+    }
+  }
+
+  private void addToPeriod(long nanos, long nowNanos) {
+    if (periodSamples++ == 0 || nanos < shortestNanos + MIN_GROWTH_NANOS) {
+      periodStartNanos = nowNanos;
+      periodShortestNanos = Long.MAX_VALUE;
+      periodSamples = 1;
+      return;
+    }
+    periodShortestNanos = Math.min(periodShortestNanos, nanos);
+    if (periodSamples > MIN_SAMPLES && nowNanos - periodStartNanos >= PERIOD_NANOS) {
+      shortestNanos = periodShortestNanos;
+      periodSamples = 0;
     }
   }
 

@@ -28,8 +28,10 @@ class DistanceTest {
   void neitherLoadNorALateAnswerLooksLikeDistance() {
     exchange(5, 30, 100);
     assertEquals(0, ours.roundTripMicros());
-    exchange(2, 1, 100);
-    exchange(50, 30, 100);
+    for (int i = 0; i < 10; i++) {
+      exchange(2, 1, 100);
+      exchange(40, 30, 0);
+    }
     assertEquals(2000, ours.roundTripMicros());
     assertEquals(2000, theirs.roundTripMicros());
   }
@@ -40,6 +42,15 @@ class DistanceTest {
     ours.reset();
     exchange(50, 10, 0);
     assertEquals(20_000, ours.roundTripMicros());
+  }
+
+  @Test
+  void aDistanceCanComeAndGoOnTheSameStream() {
+    exchange(50, 1, 0);
+    exchange(200, 10, 0);
+    assertEquals(20_000, ours.roundTripMicros());
+    exchange(1, 1, 0);
+    assertEquals(2000, ours.roundTripMicros());
   }
 
   @Test
