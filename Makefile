@@ -88,6 +88,8 @@ soak: sim chaos differential fuzz $(TURNS) ## runs sim, chaos, differential, fuz
 	  -Draft.seeds=$(SEEDS) -Dkelvin.log.seeds=$(SEEDS) -Dkelvin.operator.seeds=$(SEEDS) -Dkelvin.copies.seeds=100 \
 	  -Dit.test=PlannedChangesIT,BackupFaultsIT,DamagedTargetIT \
 	  -Dkelvin.stops=10 -Dkelvin.outage.seconds=60 -Dkelvin.damage.seeds=1000
+	for form in mebibytes=512 mebibytes=2048 values=10; do \
+	  $(NODE_TESTS) $(ALL_TAGS) -Dit.test=SmallVolumeIT -Dkelvin.volume.$$form || exit; done
 	@$(MAKE) --no-print-directory e2e TEST=ApiServerMigrationIT,ThreeNodesIT \
 	  E2E_OPTIONS='-Dkelvin.migration.objects=10000 -Dkelvin.check.rate=100'
 

@@ -764,7 +764,8 @@ spec:
                     type: string
                   diskReserve:
                     description: Free disk space for deletes and compaction, for example
-                      256MiB (the default). With less, writes that add data are refused.
+                      256MiB. With less, writes that add data are refused. The default
+                      follows the volume and the store.
                     maxLength: 16
                     pattern: ^[0-9]+(\.[0-9]+)?(B|KiB|MiB|GiB)?$
                     type: string
@@ -795,14 +796,15 @@ spec:
                     - warn
                     type: string
                   logRetentionSize:
-                    description: Largest size of the Raft log that is kept for members
-                      that lag, for example 256MiB (the default).
+                    description: 'Largest size of the Raft log that is kept for members
+                      that lag, for example 256MiB. Default: that, or less on a small
+                      volume.'
                     maxLength: 16
                     pattern: ^[0-9]+(\.[0-9]+)?(B|KiB|MiB|GiB)?$
                     type: string
                   logSegmentSize:
-                    description: Size of one file of the Raft log, for example 64MiB
-                      (the default).
+                    description: 'Size of one file of the Raft log, for example 64MiB.
+                      Default: that, or less on a small volume.'
                     maxLength: 16
                     pattern: ^[0-9]+(\.[0-9]+)?(B|KiB|MiB|GiB)?$
                     type: string

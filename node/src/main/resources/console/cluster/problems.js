@@ -89,6 +89,14 @@ function* ofMember(member, overview, samples) {
       "It catches up by itself. If the lag grows, check its disk and its CPU limit.",
     );
   }
+  const self = overview.members.find(({ id }) => id === overview.memberId);
+  const offsetMillis = self?.clocks.find(({ id }) => id === member.id)?.offsetMillis;
+  if (self && offsetMillis) {
+    yield warning(
+      `The clock of ${name} is ${duration(Math.abs(offsetMillis) / 1000)} ${offsetMillis < 0 ? "behind" : "ahead of"} that of ${self.name}.`,
+      "Synchronize the clocks of the machines. History and backups show their times.",
+    );
+  }
   if (!vitals) return;
   if (vitals.diskHangs)
     yield error(`The disk of ${name} finishes no write.`, "Check its volume, or move the member to another machine.");

@@ -78,6 +78,11 @@ export async function overview() {
         diskBytes: number(status.disk_size),
         freeBytes: number(status.disk_free),
         shortOfSpace: Boolean(status.short_of_space),
+        /** How far the clock of each other member is ahead of this one's, unless they agree. */
+        clocks: Object.entries(status.clock_offsets_millis ?? {}).map(([id, millis]) => ({
+          id,
+          offsetMillis: number(millis),
+        })),
         vitals: status.vitals ? vitals(status.vitals) : undefined,
       }))
       .sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true })),

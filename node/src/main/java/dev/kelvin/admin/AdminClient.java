@@ -84,7 +84,8 @@ public final class AdminClient implements LeaderClient {
                     AdminMessages.member(response.getMember()), AdminMessages.members(response)),
             failure -> answer.refused(refusal(failure)));
     switch (change) {
-      case MemberChange.Add(var member) -> stub.add(AdminMessages.add(member, routing), observer);
+      case MemberChange.Add(var member, _) ->
+          stub.add(AdminMessages.add(member, routing), observer);
       case MemberChange.Promote(long id) ->
           stub.promote(
               PromoteRequest.newBuilder().setMemberId(id).setRouting(routing).build(), observer);

@@ -6,6 +6,7 @@ import dev.kelvin.membership.MemberChanges;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerCredentials;
+import dev.kelvin.peer.PeerMeters;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.Member;
 import java.util.List;
@@ -19,6 +20,8 @@ public interface ManagedNode {
   Identity identity();
 
   NodeState state();
+
+  PeerMeters peerMeters();
 
   /** Empty while no member runs on this node. */
   Optional<RaftGroup> group();

@@ -1,5 +1,6 @@
 package dev.kelvin.admin;
 
+import com.google.common.collect.Maps;
 import dev.kelvin.commandline.Version;
 import dev.kelvin.config.NodeConfig;
 import dev.kelvin.datadir.DataDirectory;
@@ -78,7 +79,7 @@ public final class StatusReport {
             .setCertificates(config.peerTls().digest())
             .setMaxRecoveryBump(RevisionBump.MAX)
             .setDamage(node.damage())
-            .setDiskReserveBytes(config.storage().diskReserveBytes())
+            .setDiskReserveBytes(config.storage().reserve().baseBytes())
             .setJoinRefusal(node.joinRefusal())
             .setRestoreRefusal(
                 identity.isMember() || node.restorer().running() ? "" : node.restorer().refusal());
@@ -95,6 +96,10 @@ public final class StatusReport {
         .setCommitIndex(raft.commit())
         .setAppliedIndex(raft.applied())
         .setShortOfSpace(group.replica().space().isShort())
+        .setDiskReserveBytes(config.storage().reserve().bytes(group.store().sizes()))
+        .setShortcuts(group.replica().meter().takesShortcuts())
+        .putAllClockOffsetsMillis(
+            Maps.filterValues(node.peerMeters().clocks().offsetsMillis(), offset -> offset != 0))
         .setLag(raft.commit() - raft.applied())
         .setMembersSettled(raft.membersSettled())
         .setLastIndex(group.log().lastIndex())

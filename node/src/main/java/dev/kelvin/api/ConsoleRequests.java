@@ -173,6 +173,7 @@ public final class ConsoleRequests {
           .setDiskSize(status.getDiskSize())
           .setDiskFree(status.getDiskFree())
           .setShortOfSpace(status.getShortOfSpace())
+          .putAllClockOffsetsMillis(status.getClockOffsetsMillisMap())
           .setLogSize(status.getLogSize())
           .setDamage(status.getDamage());
       excerpt.getMigrationBuilder().setPhase(status.getMigration().getPhase());

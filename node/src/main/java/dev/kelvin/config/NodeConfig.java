@@ -49,7 +49,9 @@ public record NodeConfig(
               replication.heartbeatInterval(),
               replication.electionTimeout(),
               storage.logSegmentBytes(),
-              replication.snapshotBytesPerSecond());
+              replication.snapshotBytesPerSecond(),
+              replication.shortcuts(),
+              replication.membership());
     }
   }
 }

@@ -10,12 +10,15 @@ import java.time.Duration;
  *     #TICK}
  * @param logRetentionBytes size above which the Raft log is truncated
  * @param snapshotBytesPerSecond rate for each snapshot that is sent to another member
+ * @param shortcuts whether three distant voters save their followers a round trip
  */
 public record ReplicationSettings(
     Duration heartbeatInterval,
     Duration electionTimeout,
     long logRetentionBytes,
-    long snapshotBytesPerSecond) {
+    long snapshotBytesPerSecond,
+    boolean shortcuts,
+    MembershipRules membership) {
   /** The unit of time in Raft. */
   public static final Duration TICK = Duration.ofMillis(10);
 

@@ -1,12 +1,14 @@
 package dev.kelvin.config;
 
+import dev.kelvin.space.DiskReserve;
+
 /**
  * The sizes of the log and the store, and the disk space that they leave free.
  *
  * @param logSegmentBytes size of one file of the Raft log
  * @param storeCacheBytes memory for blocks read from the store
  * @param storeMemtableBytes memory for written data that the store has not flushed
- * @param diskReserveBytes usable disk space below which writes that add data are refused
+ * @param reserve usable disk space below which writes that add data are refused
  * @param quotaBytes limit for the store; 0 for none
  * @param clusterFormat that of a cluster that this node founds; 0 for the newest, or that of its
  *     snapshot
@@ -15,6 +17,6 @@ public record StorageSettings(
     long logSegmentBytes,
     long storeCacheBytes,
     long storeMemtableBytes,
-    long diskReserveBytes,
+    DiskReserve reserve,
     long quotaBytes,
     int clusterFormat) {}

@@ -52,10 +52,7 @@ public final class DataDirectory implements AutoCloseable {
   public static DataDirectory open(Path path) {
     refuseEtcd(path);
     try {
-      if (!Files.isDirectory(path)) {
-        Files.createDirectories(path);
-        PrivateFiles.restrict(path);
-      }
+      create(path);
       // A directory that was there may have other uses, so only the node's own parts are closed.
       try (var parts = Files.newDirectoryStream(path, "{raft,store,set-aside-*}")) {
         parts.forEach(PrivateFiles::restrict);
@@ -81,6 +78,13 @@ public final class DataDirectory implements AutoCloseable {
           "cannot use data directory %s: %s; let this node write there, or give it another directory with --data-dir"
               .formatted(path, FileErrors.reason(path, e)),
           e);
+    }
+  }
+
+  static void create(Path path) throws IOException {
+    if (!Files.isDirectory(path)) {
+      Files.createDirectories(path);
+      PrivateFiles.restrict(path);
     }
   }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The folder {@code member} in a data directory: that of a stopped etcd, or one that {@code etcdutl
  * snapshot restore} has made, be it etcd's or Kelvin's. A node founds its cluster from the database
- * in it, and never changes the folder.
+ * in it, and changes none of these files. Its own data is where {@link MemberFolder} says.
  */
 @NullMarked
 public final class EtcdDirectory {
@@ -94,20 +94,19 @@ public final class EtcdDirectory {
   /**
    * Returns what a node that starts has to found its cluster from, if it is the founder.
    *
+   * @param data where the node keeps its own data
    * @param members size of the new cluster that the options describe; 0 for none
    * @throws StartException if the start would lose data, or leave it unused
    */
-  public static Optional<Restoration> toImport(Path directory, int members) {
+  public static Optional<Restoration> toImport(Path directory, Path data, int members) {
     var database = directory.resolve(EtcdFile.DATABASE);
     try {
       boolean found = Files.isReadable(database);
-      if (!found && !hasTraces(directory)) {
+      if (!found && !hasTraces(directory, data)) {
         return Optional.empty();
       }
-      if (isUsed(directory)) {
-        if (found) {
-          checkUnchanged(directory);
-        }
+      if (isUsed(data)) {
+        checkMember(directory, data).ifPresent(LOG::warn);
         return Optional.empty();
       }
       if (!found) {
@@ -116,8 +115,9 @@ public final class EtcdDirectory {
                 .formatted(directory, EtcdFile.DATABASE));
       }
       var restoration = read(directory, members);
-      PrivateFiles.write(directory, IMPORTED, fingerprint(directory), "the import cannot begin");
-      warnOfStaleCopy(directory);
+      DataDirectory.create(data);
+      PrivateFiles.write(data, IMPORTED, fingerprint(directory), "the import cannot begin");
+      staleCopy(directory).ifPresent(LOG::warn);
       return Optional.of(restoration);
     } catch (IOException e) {
       throw new StartException(EtcdSnapshots.failure(database, e).getMessage(), e);
@@ -127,10 +127,10 @@ public final class EtcdDirectory {
   /**
    * Returns the {@code --initial-cluster} of a restore that waits for its import; or an empty text.
    */
-  public static String restoredCluster(Path directory) {
+  public static String restoredCluster(Path directory, Path data) {
     var database = directory.resolve(EtcdFile.DATABASE);
     try {
-      if (!Files.isReadable(database) || isUsed(directory)) {
+      if (!Files.isReadable(database) || isUsed(data)) {
         return "";
       }
       var order = order(directory);
@@ -169,14 +169,19 @@ public final class EtcdDirectory {
   }
 
   /** Whether there is a folder that is unreadable, half restored, or gone before its import. */
-  private static boolean hasTraces(Path directory) throws IOException {
+  private static boolean hasTraces(Path directory, Path data) throws IOException {
+    var snap = directory.resolve("member/snap");
     return Files.isDirectory(directory)
         && Files.isReadable(directory)
-        && (!Files.notExists(directory.resolve("member/snap"))
-            || has(directory, "{" + UNFINISHED + "," + IMPORTED + "}"));
+        && ((!Files.notExists(snap) && !Files.isRegularFile(snap))
+            || has(directory, UNFINISHED)
+            || has(data, IMPORTED));
   }
 
   private static boolean has(Path directory, String glob) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return false;
+    }
     try (var files = Files.newDirectoryStream(directory, glob)) {
       return files.iterator().hasNext();
     }
@@ -187,32 +192,46 @@ public final class EtcdDirectory {
         && DataDirectory.holdsMember(directory);
   }
 
-  private static void checkUnchanged(Path directory) throws IOException {
-    var imported = PrivateFiles.read(directory, IMPORTED);
+  /**
+   * Compares a member's data with the database in the folder, if there is one. Returns a warning.
+   *
+   * @throws StartException if each can have writes that the other lacks
+   */
+  static Optional<String> checkMember(Path directory, Path data) {
+    var database = directory.resolve(EtcdFile.DATABASE);
+    try {
+      return Files.isReadable(database) ? checkUnchanged(directory, data) : Optional.empty();
+    } catch (IOException e) {
+      throw new StartException(EtcdSnapshots.failure(database, e).getMessage(), e);
+    }
+  }
+
+  private static Optional<String> checkUnchanged(Path directory, Path data) throws IOException {
+    var imported = PrivateFiles.read(data, IMPORTED);
     if (imported.equals(Optional.of(fingerprint(directory)))) {
-      warnOfStaleCopy(directory);
-      return;
+      return staleCopy(directory);
     }
     var choice =
-        "%s has Kelvin's data, and in member/ a database that it has not imported. Each can have writes that the other lacks, so delete neither. To go on with Kelvin's data, move member/ away; to import that database, move everything else away"
-            .formatted(directory);
+        "%s has Kelvin's data, and in member/ a database that it has not imported. Each can have writes that the other lacks, so delete neither. To go on with Kelvin's data, move member/snap and member/wal away; to import that database, move %s away"
+            .formatted(directory, data.equals(directory) ? "everything beside member/" : data);
     if (imported.isPresent()
+        || !data.equals(directory)
         || !isMember(directory)
         || Files.exists(directory.resolve(ORDER))
         || EtcdFile.isRestored(directory.resolve(EtcdFile.DATABASE))) {
       throw new StartException(choice);
     }
     // Earlier releases start on such a directory.
-    LOG.warn(choice);
+    return Optional.of(choice);
   }
 
   /** The folder of Kelvin's etcdutl has no log, so it was never etcd's. */
-  private static void warnOfStaleCopy(Path directory) {
-    if (!Files.exists(directory.resolve(ORDER))) {
-      LOG.warnf(
-          "%s/ is stale from this node's first write on: an etcd that starts on it lacks all of Kelvin's writes, and reports no error. The way back is a snapshot: stop the clients, run etcdctl snapshot save on this cluster, and restore the file with etcd's etcdutl into an empty directory",
-          directory.resolve("member"));
-    }
+  private static Optional<String> staleCopy(Path directory) {
+    return Files.exists(directory.resolve(ORDER))
+        ? Optional.empty()
+        : Optional.of(
+            "%s is stale from this node's first write on: an etcd that starts on it lacks all of Kelvin's writes, and reports no error. The way back is a snapshot: stop the clients, run etcdctl snapshot save on this cluster, and restore the file with etcd's etcdutl into an empty directory"
+                .formatted(directory.resolve(EtcdFile.DATABASE)));
   }
 
   private static String fingerprint(Path directory) throws IOException {
@@ -237,8 +256,13 @@ public final class EtcdDirectory {
     if (members != expected) {
       // Otherwise each member could found a cluster of its own.
       throw new StartException(
-          "%s is for a cluster of %d: start with an --initial-cluster of that size, and without --from-snapshot or --initial-cluster-state=existing"
-              .formatted(database, expected));
+          "%s is for a cluster of %d: start with %s, and without --from-snapshot or --initial-cluster-state=existing"
+              .formatted(
+                  database,
+                  expected,
+                  expected == 1
+                      ? "--bootstrap or an --initial-cluster of one"
+                      : "an --initial-cluster of that size"));
     }
     return new Restoration(database, bump, bump > 0);
   }

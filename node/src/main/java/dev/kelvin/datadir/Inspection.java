@@ -20,6 +20,9 @@ import java.util.Optional;
 public final class Inspection {
   private static final String REMOVED = "wait as removed: the data are of no further use";
 
+  /** The data directory as the user names it. The data can be in a folder of it. */
+  private final Path root;
+
   private final DataDirectory directory;
   private final PrintWriter out;
   private String refusal;
@@ -27,7 +30,8 @@ public final class Inspection {
   /** Whether only the store is damaged. A start does not read all of its files. */
   private boolean mayStart;
 
-  private Inspection(DataDirectory directory, PrintWriter out) {
+  private Inspection(Path root, DataDirectory directory, PrintWriter out) {
+    this.root = root;
     this.directory = directory;
     this.out = out;
   }
@@ -39,8 +43,8 @@ public final class Inspection {
    * @throws StartException if there is no such directory, or if another process uses it
    */
   public static boolean run(Path path, PrintWriter out) {
-    try (var directory = DataDirectory.inspect(path)) {
-      return new Inspection(directory, out).run();
+    try (var directory = DataDirectory.inspect(MemberFolder.locate(path))) {
+      return new Inspection(path, directory, out).run();
     }
   }
 
@@ -91,6 +95,7 @@ public final class Inspection {
   private void member(Identity identity) {
     try {
       DataCheck.parts(directory, identity);
+      EtcdDirectory.checkMember(root, directory.path());
     } catch (StartException e) {
       note("refused", e.getMessage());
     }

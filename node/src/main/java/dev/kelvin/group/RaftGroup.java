@@ -32,6 +32,7 @@ import dev.kelvin.replica.ReplicaConfig;
 import dev.kelvin.replica.ReplicaEvents;
 import dev.kelvin.replica.ReplicaThreads;
 import dev.kelvin.space.Defragmentation;
+import dev.kelvin.space.DiskReserve;
 import dev.kelvin.space.DiskSpaceMonitor;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.StoreInspection;
@@ -210,14 +211,20 @@ public final class RaftGroup implements AutoCloseable {
     store.anticipateUsers(log);
     store.listenForSecret(secret::accept);
     var threads = new ReplicaThreads(replica, events, loops.next());
-    LongSupplier room = () -> room(store, directory, storage.diskReserveBytes());
+    replica.allowShortcuts(replication.shortcuts());
+    LongSupplier room = () -> room(store, directory, storage.reserve());
     var journal = new JournalUpkeep(replica, store, room, storage.quotaBytes());
+    var disk = directory.disk();
+    var defragmentation =
+        new Defragmentation(store, disk::getUsableSpace, storage.quotaBytes(), events::fatal);
     var spaceWatch =
         new DiskSpaceMonitor(
             directory.path().toString(),
-            directory.disk()::getUsableSpace,
-            storage.diskReserveBytes(),
+            disk::getUsableSpace,
+            () -> storage.reserve().bytes(store.sizes()),
+            replication.logRetentionBytes(),
             replica.space(),
+            roomBytes -> defragmentation.look(roomBytes, replica.space().isTight()),
             () -> {
               replica.trySpaceAgain();
               journal.checkRoom();
@@ -258,9 +265,6 @@ public final class RaftGroup implements AutoCloseable {
     var measures =
         new MemberMetrics(
             logDisk, applying, replica.meter(), store.meter(), lessor, log::sizeOnDisk, room);
-    var defragmentation =
-        new Defragmentation(
-            store, directory.disk()::getUsableSpace, storage.diskReserveBytes(), events::fatal);
     var compactor = new Compactor(config.autoCompaction(), replica, store, leaderTasks, clock);
     return new RaftGroup(
         log,
@@ -315,10 +319,11 @@ public final class RaftGroup implements AutoCloseable {
   }
 
   /** Returns the size that the store can reach until only the reserve is left on the disk. */
-  private static long room(Store store, DataDirectory directory, long reserveBytes) {
+  private static long room(Store store, DataDirectory directory, DiskReserve reserve) {
     try {
-      long free = directory.disk().getUsableSpace() - reserveBytes;
-      return store.sizeOnDisk() + Math.max(0, free);
+      var sizes = store.sizes();
+      long free = directory.disk().getUsableSpace() - reserve.bytes(sizes);
+      return sizes.totalBytes() + Math.max(0, free);
     } catch (IOException e) {
       return -1;
     }

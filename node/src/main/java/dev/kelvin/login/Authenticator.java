@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Finds out who the clients of a node are. Thread-safe. */
@@ -48,15 +49,17 @@ public final class Authenticator implements PasswordHasher, AutoCloseable {
 
   /**
    * @param secret returns the part of the key for simple tokens that no snapshot has
+   * @param clock tells the time in milliseconds since 1970, on which all members agree
    * @throws IOException if the keys for tokens cannot be used; the message says what to do
    */
-  public Authenticator(LoginSettings settings, Supplier<ByteString> secret) throws IOException {
+  public Authenticator(LoginSettings settings, Supplier<ByteString> secret, LongSupplier clock)
+      throws IOException {
     passwords = new Passwords(settings.bcryptCost(), queue);
     try {
       tokens =
           settings.jwt() == null
-              ? new SimpleTokens(settings.tokenTtl(), System::currentTimeMillis, secret)
-              : new JwtTokens(settings.jwt(), System::currentTimeMillis, threads);
+              ? new SimpleTokens(settings.tokenTtl(), clock, secret)
+              : new JwtTokens(settings.jwt(), clock, threads);
     } catch (IOException e) {
       close();
       throw e;

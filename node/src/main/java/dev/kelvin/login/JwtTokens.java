@@ -60,7 +60,8 @@ final class JwtTokens implements Tokens {
               .setJwsAlgorithmConstraints(
                   new AlgorithmConstraints(ConstraintType.PERMIT, settings.method()))
               .setRelaxVerificationKeyValidation()
-              .setSkipDefaultAudienceValidation()
+              // They would go by the clock of this machine.
+              .setSkipAllDefaultValidators()
               .build();
     }
   }
@@ -169,12 +170,15 @@ final class JwtTokens implements Tokens {
   }
 
   /** Returns null if a token is not valid for another reason than its signature. */
-  private static Checked check(JwtConsumer consumer, String token) {
+  private Checked check(JwtConsumer consumer, String token) {
     try {
       var claims = consumer.processToClaims(token);
       var user = claims.getClaimValue(USER, String.class);
       var revision = claims.getClaimValue(REVISION, Number.class);
-      if (user == null || revision == null) {
+      var start = claims.getNotBefore();
+      if (user == null
+          || revision == null
+          || start != null && start.getValueInMillis() > clock.getAsLong()) {
         return null;
       }
       var end = claims.getExpirationTime();

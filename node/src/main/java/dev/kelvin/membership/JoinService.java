@@ -1,6 +1,7 @@
 package dev.kelvin.membership;
 
 import dev.kelvin.auth.AuthState;
+import dev.kelvin.config.MembershipRules;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.journal.JournalState;
 import dev.kelvin.proto.peer.JoinRequest;
@@ -36,6 +37,7 @@ public final class JoinService {
   private final Supplier<ClusterState> cluster;
   private final Supplier<AuthState> users;
   private final Supplier<JournalState> journal;
+  private final MembershipRules rules;
 
   /**
    * @param replica returns null while this node is not a member
@@ -44,7 +46,9 @@ public final class JoinService {
       Supplier<Replica> replica,
       Supplier<ClusterState> cluster,
       Supplier<AuthState> users,
-      Supplier<JournalState> journal) {
+      Supplier<JournalState> journal,
+      MembershipRules rules) {
+    this.rules = rules;
     this.journal = journal;
     this.replica = replica;
     this.cluster = cluster;
@@ -102,7 +106,7 @@ public final class JoinService {
       admit(missing.get(), known, false, answer);
       return;
     }
-    var change = new MemberChange.Add(member);
+    var change = MemberChangeChecks.limited(new MemberChange.Add(member), known, rules);
     var refusal = known.refusal(change);
     if (refusal.isPresent()) {
       // Such a node asks again and again. A log entry for each request would be of no use.

@@ -1,8 +1,10 @@
 package dev.kelvin.membership;
 
+import dev.kelvin.config.MembershipRules;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.raft.Quorum;
 import dev.kelvin.raft.RaftStatus;
+import dev.kelvin.store.command.CommandCodec;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.Member;
 import dev.kelvin.store.model.MemberChange;
@@ -28,11 +30,32 @@ final class MemberChangeChecks {
    */
   static ApiError check(MemberChange change, ClusterState cluster, RaftStatus status) {
     return switch (change) {
-      case MemberChange.Add(var member) -> add(member, cluster, status);
+      case MemberChange.Add(var member, _) -> add(member, cluster, status);
       case MemberChange.Promote(long id) -> promote(id, cluster, status);
       case MemberChange.Remove(long id) -> remove(id, cluster, status);
       default -> null;
     };
+  }
+
+  /** As {@link #check}. Rules that are not strict let a change risk the quorum. */
+  static ApiError check(
+      MemberChange change, ClusterState cluster, RaftStatus status, MembershipRules rules) {
+    var refusal = check(change, cluster, status);
+    return rules.strict() || ApiError.LEARNER_NOT_READY.equals(refusal) ? refusal : null;
+  }
+
+  /**
+   * Gives the addition of a learner the limit of the rules. Earlier releases cannot read that, so
+   * it is done only if the limit matters and no member runs such a release.
+   */
+  static MemberChange limited(MemberChange change, ClusterState cluster, MembershipRules rules) {
+    return change instanceof MemberChange.Add(var member, _)
+            && member.learner()
+            && !cluster.membership().learners().isEmpty()
+            && member.format() >= CommandCodec.LEARNERS
+            && cluster.members().stream().allMatch(m -> m.format() >= CommandCodec.LEARNERS)
+        ? new MemberChange.Add(member, rules.maxLearners())
+        : change;
   }
 
   private static ApiError add(Member added, ClusterState cluster, RaftStatus status) {

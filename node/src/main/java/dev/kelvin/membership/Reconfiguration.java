@@ -1,5 +1,6 @@
 package dev.kelvin.membership;
 
+import dev.kelvin.config.MembershipRules;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.replica.Replica;
@@ -37,7 +38,8 @@ public final class Reconfiguration implements MemberChanges {
    *
    * @param electionMillis how long a transfer of leadership may take
    */
-  public record Running(Replica replica, ClusterState cluster, long electionMillis) {}
+  public record Running(
+      Replica replica, ClusterState cluster, long electionMillis, MembershipRules rules) {}
 
   /** Returns null while there is no replica. */
   private final Supplier<Running> self;
@@ -125,7 +127,7 @@ public final class Reconfiguration implements MemberChanges {
 
   private void lead(
       MemberChange change, Running running, RaftStatus status, Answer answer, long deadline) {
-    var refusal = MemberChangeChecks.check(change, running.cluster, status);
+    var refusal = MemberChangeChecks.check(change, running.cluster, status, running.rules);
     if (ApiError.UNHEALTHY.equals(refusal) && !status.settled()) {
       // This leader was elected just now. The other members may not have responded yet.
       again(() -> route(change, answer, deadline), answer, refusal, deadline);
@@ -141,7 +143,7 @@ public final class Reconfiguration implements MemberChanges {
           0,
           failed -> failed.ifPresentOrElse(answer::refused, () -> route(change, answer, deadline)));
     } else if (status.membersSettled() && begin(running)) {
-      propose(change, running, answer);
+      propose(MemberChangeChecks.limited(change, running.cluster, running.rules), running, answer);
     } else {
       // The change in progress may alter the result of the check.
       again(() -> route(change, answer, deadline), answer, ApiError.TIMEOUT, deadline);

@@ -286,7 +286,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
             loop,
             delivery,
             status -> noStream.accept(member, status),
-            meters.of(member));
+            meters);
     link.start();
     return new Target(address, link);
   }

@@ -28,6 +28,7 @@ public record MessageDelivery(PeerGate gate, Supplier<Receiver> receiver) {
     }
     meter.received(frame.size());
     meter.distance.received(stamps, System.nanoTime());
+    meter.shortOfSpace = stamps.getShortOfSpace();
     var receiving = receiver.get();
     if (receiving == null) {
       return Optional.empty();

@@ -5,6 +5,7 @@ import dev.kelvin.proto.peer.Hello;
 import dev.kelvin.proto.peer.Outgoing;
 import dev.kelvin.proto.peer.PeerGrpc;
 import dev.kelvin.proto.peer.PingRequest;
+import dev.kelvin.proto.peer.PingResponse;
 import dev.kelvin.proto.peer.Stamps;
 import dev.kelvin.proto.peer.Welcome;
 import io.grpc.CallOptions;
@@ -47,6 +48,7 @@ final class PeerLink {
   private final MessageDelivery delivery;
   private final Consumer<Status> broken;
   private final PeerMeter meter;
+  private final PeerClocks clocks;
   private final MpscArrayQueue<PeerMessage> queue = new MpscArrayQueue<>(MAX_MESSAGES);
   private final AtomicLong queuedBytes = new AtomicLong();
   private final AtomicBoolean drainDue = new AtomicBoolean();
@@ -80,8 +82,9 @@ final class PeerLink {
       EventLoop loop,
       MessageDelivery delivery,
       Consumer<Status> broken,
-      PeerMeter meter) {
-    this.meter = meter;
+      PeerMeters meters) {
+    meter = meters.of(hello.getTo());
+    clocks = meters.clocks();
     this.hello = hello;
     this.channel = channel;
     this.loop = loop;
@@ -120,6 +123,9 @@ final class PeerLink {
         () -> {
           closed = true;
           meter.connected(false);
+          if (!replaced) {
+            clocks.forget(hello.getTo());
+          }
           if (call != null) {
             call.cancel("member gone or node stopping", null);
           }
@@ -250,12 +256,16 @@ final class PeerLink {
         .ifPresent(_ -> meter.receiveFailed());
   }
 
-  /** Measures the round-trip time every {@link #PROBE_SECONDS} seconds while this stream exists. */
+  /**
+   * Measures the round-trip time and the clock every {@link #PROBE_SECONDS} seconds while this
+   * stream exists.
+   */
   private void probe(ClientCall<Outgoing, Welcome> stream) {
     if (stream != call || closed) {
       return;
     }
     long begin = System.nanoTime();
+    long askedMillis = System.currentTimeMillis();
     var ping =
         channel.newCall(
             PeerGrpc.getPingMethod(),
@@ -263,9 +273,11 @@ final class PeerLink {
     ping.start(
         new ClientCall.Listener<>() {
           @Override
-          public void onClose(Status status, Metadata trailers) {
-            if (status.isOk()) {
-              meter.roundTrips().recordSince(begin);
+          public void onMessage(PingResponse answer) {
+            meter.roundTrips().recordSince(begin);
+            if (!closed) {
+              clocks.told(
+                  hello.getTo(), askedMillis, answer.getTimeMillis(), System.currentTimeMillis());
             }
           }
         },
@@ -332,7 +344,15 @@ final class PeerLink {
       }
       var frame = MessageCodec.encode(stream.format(), batch);
       meter.sent(frame.size());
-      stream.send(frame, meter.distance.stamp(System.nanoTime()));
+      stream.send(frame, stamps());
     }
+  }
+
+  private Stamps stamps() {
+    var stamps = meter.distance.stamp(System.nanoTime());
+    var self = delivery.receiver().get();
+    return self != null && self.isShortOfSpace()
+        ? stamps.toBuilder().setShortOfSpace(true).build()
+        : stamps;
   }
 }

@@ -15,6 +15,7 @@ public final class PeerMeter {
 
   final Distance distance = new Distance();
 
+  volatile boolean shortOfSpace;
   private volatile boolean connected;
 
   void sent(long bytes) {

@@ -7,6 +7,17 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The meters of all other members that this node has admitted or connected to. Thread-safe. */
 public final class PeerMeters {
   private final Map<Long, PeerMeter> meters = new ConcurrentHashMap<>();
+  private final PeerClocks clocks = new PeerClocks();
+
+  public PeerClocks clocks() {
+    return clocks;
+  }
+
+  /** Whether a member was short of disk space when it sent its last frame. */
+  public boolean isShortOfSpace(long member) {
+    var meter = meters.get(member);
+    return meter != null && meter.shortOfSpace;
+  }
 
   PeerMeter of(long member) {
     return meters.computeIfAbsent(member, _ -> new PeerMeter());

@@ -91,7 +91,7 @@ public abstract class PeerService extends PeerGrpc.PeerImplBase {
 
   @Override
   public void ping(PingRequest request, StreamObserver<PingResponse> answer) {
-    answer.onNext(PingResponse.getDefaultInstance());
+    answer.onNext(PingResponse.newBuilder().setTimeMillis(System.currentTimeMillis()).build());
     answer.onCompleted();
   }
 

@@ -44,6 +44,9 @@ public interface Transport {
     /** The newest term that this node knows. */
     long term();
 
+    /** Whether this node, as a leader, refuses writes that add data. */
+    boolean isShortOfSpace();
+
     void receive(PeerMessage message);
 
     /** Learns whether the disk has space for a snapshot that the leader begins to send. */

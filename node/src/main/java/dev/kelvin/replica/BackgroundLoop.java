@@ -3,9 +3,11 @@ package dev.kelvin.replica;
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.Message.InstallSnapshot;
+import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.store.model.NoSpaceException;
 import dev.kelvin.store.model.StateMachine;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -13,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jctools.queues.SpscUnboundedArrayQueue;
 
 /**
@@ -21,6 +24,9 @@ import org.jctools.queues.SpscUnboundedArrayQueue;
  * and the state machine's housekeeping.
  */
 final class BackgroundLoop {
+  /** What a node with little disk space keeps of its log: the newest segment, and a whole one. */
+  private static final int TIGHT_SEGMENTS = 2;
+
   private record Send(long to, long term) {}
 
   private final ReplicaConfig config;
@@ -29,6 +35,7 @@ final class BackgroundLoop {
   private final Transport transport;
   private final Mailbox mailbox;
   private final LongConsumer truncate;
+  private final Supplier<List<RaftStatus.Peer>> followers;
   private final SpscUnboundedArrayQueue<Send> sends = new SpscUnboundedArrayQueue<>(16);
   private final AtomicBoolean logGrown = new AtomicBoolean();
   private final AtomicBoolean trimWanted = new AtomicBoolean();
@@ -49,8 +56,8 @@ final class BackgroundLoop {
    */
   private final Map<Long, Long> held = new ConcurrentHashMap<>();
 
-  /** Size of the log, in bytes, above which it is truncated. */
-  private volatile long cutAt;
+  /** The size of the log when it last could not be truncated as wanted; otherwise 0. */
+  private volatile long stuckBytes;
 
   private final SpaceWait space;
 
@@ -77,6 +84,7 @@ final class BackgroundLoop {
       Transport transport,
       Mailbox mailbox,
       LongConsumer truncate,
+      Supplier<List<RaftStatus.Peer>> followers,
       SpaceWait space,
       SpaceWait snapshotSpace) {
     this.config = config;
@@ -87,7 +95,7 @@ final class BackgroundLoop {
     this.truncate = truncate;
     this.space = space;
     this.snapshotSpace = snapshotSpace;
-    this.cutAt = config.maxLogBytes();
+    this.followers = followers;
   }
 
   void sendSnapshot(long to, long term) {
@@ -97,9 +105,31 @@ final class BackgroundLoop {
 
   /** Called after each write to the log. Wakes this loop if the log is larger than its limit. */
   void logGrown() {
-    if (log.sizeOnDisk() > cutAt && logGrown.compareAndSet(false, true)) {
+    if (logIsTooLarge() && logGrown.compareAndSet(false, true)) {
       wakeup.wake();
     }
+  }
+
+  /** Tries to truncate the log although it has not grown. Any thread may call this. */
+  void checkLog() {
+    stuckBytes = 0;
+    logGrown();
+  }
+
+  private boolean logIsTooLarge() {
+    long bytes = log.sizeOnDisk();
+    return bytes > maxLogBytes() && bytes != stuckBytes;
+  }
+
+  private long maxLogBytes() {
+    return space.isTight()
+        ? Math.min(config.maxLogBytes(), TIGHT_SEGMENTS * log.segmentBytes())
+        : config.maxLogBytes();
+  }
+
+  /** The index up to which the log is too large. */
+  private long surplusIndex() {
+    return log.baseWithin(Math.min(maxLogBytes(), config.maxLogBytes() / 2));
   }
 
   /** As {@link RaftReplica#trimMemory}. */
@@ -187,7 +217,7 @@ final class BackgroundLoop {
 
   /** A log that is about to be truncated gets spares from that, without writing a file of zeros. */
   private boolean spareDue() {
-    return log.spareWanted() && log.sizeOnDisk() <= cutAt;
+    return log.spareWanted() && !logIsTooLarge();
   }
 
   private boolean reclaims() {
@@ -233,14 +263,14 @@ final class BackgroundLoop {
     // The check and the removal are one step for the map. So a snapshot that is sent at the same
     // moment keeps its index.
     held.computeIfPresent(member, (to, index) -> onTheWay.contains(to) ? index : null);
-    cutAt = config.maxLogBytes();
+    stuckBytes = 0;
   }
 
   private void cutLog() {
     try {
       // Large values make the store flush by itself. Another flush would add a small file, and with
       // it merges.
-      if (stateMachine.durable().index() < log.baseWithin(config.maxLogBytes() / 2)) {
+      if (stateMachine.durable().index() < surplusIndex()) {
         stateMachine.flush();
       }
     } catch (NoSpaceException e) {
@@ -253,17 +283,20 @@ final class BackgroundLoop {
 
   private void cutDurable() {
     long durable = stateMachine.durable().index();
-    long bySize = log.baseWithin(config.maxLogBytes() / 2);
-    long wanted = Math.min(durable, Math.max(durable - config.keptEntries(), bySize));
+    long wanted = Math.min(durable, Math.max(durable - config.keptEntries(), surplusIndex()));
     long upTo = wanted;
     for (long index : held.values()) {
       upTo = Math.min(upTo, index);
     }
-    if (upTo < wanted) {
-      // Otherwise every further write would cause a flush that does not allow the log to be
-      // truncated.
-      cutAt = log.sizeOnDisk() + config.maxLogBytes() / 8;
+    // A follower that only lags may have no room for a snapshot.
+    long overLimit = log.baseWithin(config.maxLogBytes());
+    for (var follower : followers.get()) {
+      if (follower.active() && follower.match() >= overLimit) {
+        upTo = Math.min(upTo, follower.match());
+      }
     }
+    // Otherwise every further write would try again, until the next segment begins.
+    stuckBytes = upTo < wanted || wanted < log.firstIndex() ? log.sizeOnDisk() : 0;
     if (upTo >= log.firstIndex()) {
       truncate.accept(upTo);
     }

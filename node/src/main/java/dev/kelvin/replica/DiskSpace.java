@@ -27,12 +27,20 @@ public final class DiskSpace {
 
   private final boolean[] waits = new boolean[Waiting.values().length];
   private volatile boolean belowReserve;
+  private volatile boolean tight;
+  private volatile long appliedBytes;
+  private volatile long limitBytes = Long.MAX_VALUE;
   private volatile boolean anyWaits;
   private volatile boolean entriesWait;
 
   /** Whether commands that add data must be refused. */
   public boolean isShort() {
     return belowReserve || anyWaits;
+  }
+
+  /** Whether the node is short of space, or would be with a whole log. It then keeps less of it. */
+  public boolean isTight() {
+    return tight || isShort();
   }
 
   /** Whether a write is waiting for disk space now. */
@@ -51,6 +59,34 @@ public final class DiskSpace {
    */
   public void belowReserve(boolean now) {
     belowReserve = now;
+  }
+
+  /**
+   * Reports the last measurement: whether the space beyond the reserve is less than a whole log.
+   */
+  public void tight(boolean now) {
+    tight = now;
+  }
+
+  /** The bytes of all commands that this node has admitted as a leader, and that it has applied. */
+  public long appliedBytes() {
+    return appliedBytes;
+  }
+
+  void applied(long bytes) {
+    appliedBytes = bytes;
+  }
+
+  /**
+   * Sets up to how many bytes of commands a leader admits in all. A fast disk could otherwise fill
+   * between two measurements.
+   */
+  public void limit(long bytes) {
+    limitBytes = bytes;
+  }
+
+  long limitBytes() {
+    return limitBytes;
   }
 
   synchronized void waits(Waiting where, boolean now) {

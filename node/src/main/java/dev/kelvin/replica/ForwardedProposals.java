@@ -98,7 +98,9 @@ final class ForwardedProposals {
    * the other commands.
    */
   private Forward withRoom(Forward forward) {
-    if (!admission.spaceIsShort() || forward.term() != raft.term() || !raft.isLeader()) {
+    if (forward.term() != raft.term()
+        || !raft.isLeader()
+        || admission.takesAll(forward.commands())) {
       return forward;
     }
     var kept = new ArrayList<byte[]>(forward.commands().size());

@@ -9,6 +9,7 @@ import dev.kelvin.raft.Message;
 import dev.kelvin.raft.SnapshotMeta;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jctools.queues.MpscUnboundedArrayQueue;
@@ -39,6 +40,7 @@ final class LogLoop {
   private final AtomicLong progress = new AtomicLong();
   private final AtomicLong syncs = new AtomicLong();
   private final AtomicLong cutTo = new AtomicLong();
+  private final AtomicBoolean sparesUnwanted = new AtomicBoolean();
   private final List<Message> after = new ArrayList<>();
   private final Runnable grown;
   private final Runnable follows;
@@ -106,8 +108,14 @@ final class LogLoop {
     wakeup.wake();
   }
 
+  /** Requests {@link DurableLog#dropSpares}. Any thread may call this. */
+  void dropSpares() {
+    sparesUnwanted.set(true);
+    wakeup.wake();
+  }
+
   boolean hasWork() {
-    return cutTo.get() > 0 || writable();
+    return cutTo.get() > 0 || sparesUnwanted.get() || writable();
   }
 
   private boolean writable() {
@@ -127,6 +135,9 @@ final class LogLoop {
     long cut = cutTo.getAndSet(0);
     if (cut > 0) {
       truncatePrefix(cut);
+    }
+    if (sparesUnwanted.getAndSet(false)) {
+      log.dropSpares();
     }
     if (!writable()) {
       return cut > 0;
@@ -186,7 +197,7 @@ final class LogLoop {
 
   private void truncatePrefix(long upTo) {
     long before = log.firstIndex();
-    log.truncatePrefix(upTo, space.isShort());
+    log.truncatePrefix(upTo, space.isTight());
     if (log.firstIndex() > before) {
       space.mayEnd();
       events.logTruncated(log.firstIndex(), log.sizeOnDisk());

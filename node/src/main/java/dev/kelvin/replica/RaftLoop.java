@@ -33,7 +33,13 @@ final class RaftLoop {
   /** Interval, in ticks, at which deadlines are checked and held proposals are tried again. */
   private static final int PATROL_TICKS = 10;
 
+  /** Heartbeats after which reads that wait for uncommitted entries ask for a new index. */
+  private static final int STALL_HEARTBEATS = 5;
+
+  private record Batch(long lastIndex, long admittedBytes) {}
+
   final ProposalHold hold = new ProposalHold();
+  volatile boolean shortcutsAllowed = true;
 
   private final Raft raft;
   private final Mailbox mailbox;
@@ -58,8 +64,8 @@ final class RaftLoop {
   /** The log's number of syncs when proposals were last taken. */
   private long syncsWhenTaken;
 
-  /** Last index of each batch that this leader has appended and not applied yet. */
-  private final ArrayDeque<Long> inFlight = new ArrayDeque<>();
+  /** The batches that this leader has appended and not applied yet. */
+  private final ArrayDeque<Batch> inFlight = new ArrayDeque<>();
 
   private final SnapshotSchedule sentSnapshots = new SnapshotSchedule();
 
@@ -84,6 +90,7 @@ final class RaftLoop {
   private volatile long now;
   private long applied;
   private long appliedTerm;
+  private long readsMovedTick;
   private long shownTerm;
   private long shownLeader;
   private volatile boolean stopped;
@@ -131,7 +138,8 @@ final class RaftLoop {
     pipeline = Pipeline.over(links);
     reads.limitAsked(pipeline.maxBatches());
     raft.limitReadRounds(pipeline.depth());
-    raft.allowShortcuts(pipeline.distant() && links.carriesSynced());
+    raft.allowShortcuts(shortcutsAllowed && pipeline.distant() && links.carriesSynced());
+    meter.shortcuts = raft.takesShortcuts();
   }
 
   RaftStatus status() {
@@ -249,7 +257,9 @@ final class RaftLoop {
       forwards.propose();
     }
     if (raft.isLeader() && raft.lastIndex() > before) {
-      inFlight.add(raft.lastIndex());
+      inFlight.add(new Batch(raft.lastIndex(), admission.admittedBytes()));
+    } else if (inFlight.isEmpty()) {
+      admission.applied(admission.admittedBytes());
     }
     carryOut(raft.effects());
     noticeLeader();
@@ -312,9 +322,20 @@ final class RaftLoop {
         proposer.retryHeld();
         proposer.expire(now, answers);
         reads.expire(now, raft.leader() != 0, answers);
+        freeStalledReads();
       }
       sendSnapshots(status);
       sentSnapshots.releaseWhoCaughtUp(status, now, background::release);
+    }
+  }
+
+  /** The leader gives a lower index if no follower can write what it has announced. */
+  private void freeStalledReads() {
+    if (!reads.awaitApplied() || applied < status.commit()) {
+      readsMovedTick = now;
+    } else if (now - readsMovedTick >= STALL_HEARTBEATS * heartbeatTicks) {
+      readsMovedTick = now;
+      reads.askAgain();
     }
   }
 
@@ -396,9 +417,9 @@ final class RaftLoop {
   private void checkInvariants() {
     // Otherwise proposals would wait for a batch that was applied already or is not in the log.
     assert inFlight.isEmpty()
-            || (applied < inFlight.getFirst()
-                && inFlight.getFirst() <= inFlight.getLast()
-                && inFlight.getLast() <= raft.lastIndex())
+            || (applied < inFlight.getFirst().lastIndex
+                && inFlight.getFirst().lastIndex <= inFlight.getLast().lastIndex
+                && inFlight.getLast().lastIndex <= raft.lastIndex())
         : "batches " + inFlight + " in flight, applied " + applied + ", last " + raft.lastIndex();
     // Otherwise the log would never get these writes.
     assert installing || heldWrites.isEmpty() : "writes are held back without a snapshot";
@@ -414,8 +435,9 @@ final class RaftLoop {
     applied = index;
     raft.applied(index);
     reads.applied(index, answers);
-    while (!inFlight.isEmpty() && inFlight.peek() <= index) {
-      inFlight.poll();
+    readsMovedTick = now;
+    while (!inFlight.isEmpty() && inFlight.peek().lastIndex <= index) {
+      admission.applied(inFlight.poll().admittedBytes);
     }
     if (term > appliedTerm) {
       appliedTerm = term;

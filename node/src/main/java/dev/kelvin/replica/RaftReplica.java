@@ -88,6 +88,7 @@ public final class RaftReplica implements Replica, Transport.Receiver {
             transport,
             mailbox,
             this::truncate,
+            () -> status().peers(),
             new SpaceWait(space, DiskSpace.Waiting.BACKGROUND, events),
             new SpaceWait(space, DiskSpace.Waiting.SNAPSHOT, events));
     logLoop =
@@ -317,6 +318,11 @@ public final class RaftReplica implements Replica, Transport.Receiver {
     mailbox.put(new LoopMessage.Unreachable(member));
   }
 
+  /** Forbids or allows the shortcuts for three distant voters. They are allowed at first. */
+  public void allowShortcuts(boolean allowed) {
+    raftLoop.shortcutsAllowed = allowed;
+  }
+
   /** Counters of this replica since it was created. */
   public ReplicaMeter meter() {
     return meter;
@@ -327,8 +333,20 @@ public final class RaftReplica implements Replica, Transport.Receiver {
     return space;
   }
 
-  /** Lets the loops that wait for disk space try again. Must be called from time to time. */
+  @Override
+  public boolean isShortOfSpace() {
+    return space.isShort();
+  }
+
+  /**
+   * Lets the loops that wait for disk space try again, and gives up log if space is tight. Must be
+   * called from time to time.
+   */
   public void trySpaceAgain() {
+    if (space.isTight()) {
+      logLoop.dropSpares();
+      background.checkLog();
+    }
     if (space.anyWaits()) {
       logLoop.spaceMayHaveCome();
       applyLoop.spaceMayHaveCome();

@@ -11,6 +11,7 @@ public final class ReplicaMeter {
   final LongAdder slowReadIndexes = new LongAdder();
   final LongAdder lateHeartbeats = new LongAdder();
   final LongAdder snapshotsSent = new LongAdder();
+  volatile boolean shortcuts;
   private final IntSupplier pending;
 
   /**
@@ -56,5 +57,10 @@ public final class ReplicaMeter {
   /** Snapshots that this node has sent to others, or tried to. */
   public long snapshotsSent() {
     return snapshotsSent.sum();
+  }
+
+  /** Whether this node leads, and saves its followers a round trip. */
+  public boolean takesShortcuts() {
+    return shortcuts;
   }
 }

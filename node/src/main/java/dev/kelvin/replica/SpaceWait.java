@@ -33,6 +33,11 @@ final class SpaceWait {
     return space.isShort();
   }
 
+  /** See {@link DiskSpace#isTight}. */
+  boolean isTight() {
+    return space.isTight();
+  }
+
   void begin(RuntimeException why) {
     tryAgain = false;
     if (!waiting) {

@@ -87,6 +87,9 @@ public interface Node {
    */
   long caughtUpAgoMillis();
 
+  /** Whether the leader refuses writes that add data, because its disk is short of space. */
+  boolean leaderIsShortOfSpace();
+
   /** Milliseconds since this node last knew a leader; 0 on the leader; -1 if it never knew one. */
   long leaderSilenceMillis();
 }

@@ -282,7 +282,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
         return;
       }
       long roomBytes =
-          directory.path().toFile().getUsableSpace() - config.storage().diskReserveBytes();
+          directory.path().toFile().getUsableSpace() - config.storage().reserve().baseBytes();
       directory.deleteDamaged(response.getClusterId(), bytes -> bytes > roomBytes);
       // Other files may have filled the disk since this node began to ask.
       Storage.makeRoom(directory, config.storage());

@@ -189,7 +189,10 @@ abstract class NodeView implements Node, ManagedNode {
         .map(
             group ->
                 new Reconfiguration.Running(
-                    group.replica(), group.store().cluster(), electionMillis()))
+                    group.replica(),
+                    group.store().cluster(),
+                    electionMillis(),
+                    config.replication().membership()))
         .orElse(null);
   }
 
@@ -217,6 +220,14 @@ abstract class NodeView implements Node, ManagedNode {
   @Override
   public void trimMemory() {
     group().ifPresent(group -> group.replica().trimMemory());
+  }
+
+  @Override
+  public boolean leaderIsShortOfSpace() {
+    long leader = leading().leader();
+    return leader == memberId()
+        ? group().filter(group -> group.replica().isShortOfSpace()).isPresent()
+        : peerMeters().isShortOfSpace(leader);
   }
 
   @Override

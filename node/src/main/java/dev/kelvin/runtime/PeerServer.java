@@ -61,7 +61,8 @@ final class PeerServer implements AutoCloseable {
             node::replica,
             node::cluster,
             node::users,
-            () -> node.group().map(group -> group.store().journal()).orElse(Journals.NONE));
+            () -> node.group().map(group -> group.store().journal()).orElse(Journals.NONE),
+            node.config.replication().membership());
     var leases =
         new LeasePeerService(
             () -> node.group().map(RaftGroup::leases).orElse(null), () -> node.cluster().id());

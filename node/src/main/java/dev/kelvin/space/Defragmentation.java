@@ -6,53 +6,101 @@ import java.io.IOException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
 /**
- * Returns the disk space of removed data to the file system when a user asks for it. RocksDB also
- * does this by itself, but only when it sees fit. There is one run at a time, in the background. A
- * run starts only if the disk has space for the new files beside the old ones and the reserve.
+ * Returns the disk space of removed data to the file system: when a user asks for it, and when that
+ * data takes too much of the store, of its quota or of its disk. RocksDB also does this, but only
+ * when it sees fit. There is one run at a time, in the background.
  */
 public final class Defragmentation implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger("kelvin.member");
 
+  /** Less is not worth a run while there is room. */
+  private static final long HARMLESS_BYTES = 64 << 20;
+
+  private static final long MEASURE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** A store with many files is measured less often: it pauses for so many times as long. */
+  private static final int MEASURE_PAUSES = 200;
+
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private final Store store;
   private final DiskSpaceMonitor.Usable usable;
-  private final long reserve;
+  private final long quotaBytes;
   private final Consumer<Throwable> fatal;
   private final AtomicBoolean running = new AtomicBoolean();
+  private final AtomicBoolean requested = new AtomicBoolean();
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().name("kelvin-defragment").daemon().factory());
 
+  /** The last compaction whose space a run has returned. */
+  private volatile long reclaimedRevision;
+
+  private volatile long nextRunNanos = System.nanoTime();
+  private long nextMeasureNanos = System.nanoTime();
+
   /**
-   * @param reserve bytes of the disk that stay free
+   * @param quotaBytes 0 for none
    * @param fatal called when the store cannot go on
    */
   public Defragmentation(
-      Store store, DiskSpaceMonitor.Usable usable, long reserve, Consumer<Throwable> fatal) {
+      Store store, DiskSpaceMonitor.Usable usable, long quotaBytes, Consumer<Throwable> fatal) {
     this.store = store;
     this.usable = usable;
-    this.reserve = reserve;
+    this.quotaBytes = quotaBytes;
     this.fatal = fatal;
   }
 
-  /**
-   * Starts a run when everything that was compacted so far is removed. Returns at once. Does
-   * nothing if a run is in progress.
-   */
+  /** Starts a run when everything that was compacted so far is removed. Returns at once. */
   public void begin() {
+    requested.set(true);
+    start();
+  }
+
+  /**
+   * Starts a run if one is due. For one thread.
+   *
+   * @param roomBytes the usable disk space beyond the reserve
+   * @param tight whether the node needs all the space that it can get
+   */
+  public void look(long roomBytes, boolean tight) {
+    long now = System.nanoTime();
+    if (now - nextMeasureNanos >= 0) {
+      store.measure();
+      nextMeasureNanos = now + Math.max(MEASURE_NANOS, MEASURE_PAUSES * (System.nanoTime() - now));
+    }
+    boolean possible = store.physicallyCompacted() > reclaimedRevision && now - nextRunNanos >= 0;
+    if (requested.get() || possible && (tight || wastesTooMuch(roomBytes))) {
+      start();
+    }
+  }
+
+  private boolean wastesTooMuch(long diskRoomBytes) {
+    var sizes = store.sizes();
+    long room =
+        quotaBytes > 0 ? Math.min(diskRoomBytes, quotaBytes - sizes.totalBytes()) : diskRoomBytes;
+    // etcd's alert for fragmentation fires when as much is wasted as is in use.
+    long tolerated = Math.min(room / 2, Math.max(HARMLESS_BYTES, sizes.inUseBytes() * 3 / 4));
+    return sizes.totalBytes() - sizes.inUseBytes() > tolerated;
+  }
+
+  private void start() {
     if (!running.compareAndSet(false, true)) {
-      LOG.info("defragment: under way already");
       return;
     }
+    boolean forUser = requested.get();
     store.whenRemoved(
-        store.compactRevision(),
+        // Compactions can follow each other without a pause, so only a user's run waits.
+        forUser ? store.compactRevision() : 0,
         removed -> {
           try {
-            thread.execute(() -> run(removed));
+            thread.execute(() -> run(removed, forUser));
           } catch (RejectedExecutionException e) {
             // This node is stopping.
             running.set(false);
@@ -63,34 +111,46 @@ public final class Defragmentation implements AutoCloseable {
         });
   }
 
-  private void run(boolean removed) {
+  private void run(boolean removed, boolean forUser) {
+    if (forUser) {
+      requested.set(false);
+    }
     try {
-      if (!removed) {
-        // The store was closed.
-        return;
+      // Otherwise the store was closed.
+      if (removed && !reclaim(forUser)) {
+        nextRunNanos = System.nanoTime() + RETRY_NANOS;
       }
-      long before = store.sizeOnDisk();
-      long room = usable.bytes() - reserve;
-      if (room < before) {
-        LOG.warnf(
-            "defragment: not begun, as the disk has no room for %d bytes beside the reserve; RocksDB goes on to give back space by itself",
-            before);
-        return;
-      }
-      LOG.infof("defragment: begun, %d bytes on disk", before);
-      if (store.reclaim()) {
-        LOG.infof("defragment: done, %d bytes on disk", store.sizeOnDisk());
-      } else {
-        LOG.info("defragment: given up, as the store is closed or replaced");
-      }
-    } catch (NoSpaceException | IOException e) {
-      LOG.warnf("defragment: given up: %s", e);
     } catch (RuntimeException e) {
       // If the store has not failed, it was closed during the run. That is no error.
       store.failure().ifPresentOrElse(fatal, () -> LOG.infof("defragment: given up: %s", e));
     } finally {
       running.set(false);
     }
+  }
+
+  private boolean reclaim(boolean forUser) {
+    var level = forUser ? Logger.Level.INFO : Logger.Level.DEBUG;
+    long revision = store.physicallyCompacted();
+    var before = store.sizes();
+    try {
+      if (usable.bytes() < before.mergeBytes()) {
+        LOG.warnf(
+            "defragment: not begun, as the disk has no room for %d bytes; free some space or enlarge the disk",
+            before.mergeBytes());
+        return false;
+      }
+      LOG.logf(level, "defragment: begun, %d bytes on disk", before.totalBytes());
+      if (!store.reclaim(forUser)) {
+        LOG.log(level, "defragment: given up, as the store is closed or replaced");
+        return false;
+      }
+    } catch (NoSpaceException | IOException e) {
+      LOG.warnf("defragment: given up: %s", e);
+      return false;
+    }
+    reclaimedRevision = revision;
+    LOG.logf(level, "defragment: done, %d bytes on disk", store.sizeOnDisk());
+    return true;
   }
 
   /** Does not wait for a run in progress. It ends when the store is closed. */

@@ -5,6 +5,8 @@ import dev.kelvin.task.PeriodicTask;
 import java.io.IOException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.jboss.logging.Logger;
 
 /**
@@ -31,7 +33,9 @@ public final class DiskSpaceMonitor implements AutoCloseable {
 
   private final String where;
   private final Usable usable;
-  private final long reserve;
+  private final LongSupplier reserve;
+  private final long logBytes;
+  private final LongConsumer measured;
   private final DiskSpace space;
   private final Runnable tryAgain;
   private final ScheduledExecutorService timer =
@@ -44,14 +48,24 @@ public final class DiskSpaceMonitor implements AutoCloseable {
   /**
    * @param where the data directory, for log messages
    * @param reserve bytes that are kept for operations that free space
+   * @param logBytes the largest size of the log
+   * @param measured called after each check with the usable bytes beyond the reserve
    * @param tryAgain called about once a second, to retry writes that wait for space and to look for
    *     other failures
    */
   public DiskSpaceMonitor(
-      String where, Usable usable, long reserve, DiskSpace space, Runnable tryAgain) {
+      String where,
+      Usable usable,
+      LongSupplier reserve,
+      long logBytes,
+      DiskSpace space,
+      LongConsumer measured,
+      Runnable tryAgain) {
     this.where = where;
     this.usable = usable;
     this.reserve = reserve;
+    this.logBytes = logBytes;
+    this.measured = measured;
     this.space = space;
     this.tryAgain = tryAgain;
   }
@@ -64,9 +78,17 @@ public final class DiskSpaceMonitor implements AutoCloseable {
 
   void look() {
     try {
-      judge(usable.bytes());
+      // What was applied before the measurement is part of it.
+      long applied = space.appliedBytes();
+      long bytes = usable.bytes();
+      long needed = reserve.getAsLong();
+      judge(bytes, needed);
+      space.tight(bytes - needed < logBytes);
+      space.limit(applied + bytes - needed);
+      measured.accept(bytes - needed);
       trouble = "";
     } catch (IOException e) {
+      space.limit(Long.MAX_VALUE);
       if (!trouble.equals(e.toString())) {
         trouble = e.toString();
         LOG.warnf("cannot tell how much of %s is usable: %s", where, e);
@@ -78,7 +100,7 @@ public final class DiskSpaceMonitor implements AutoCloseable {
     }
   }
 
-  private void judge(long bytes) {
+  private void judge(long bytes, long reserve) {
     boolean now = below ? bytes < reserve + reserve / 8 : bytes < reserve;
     if (now == below) {
       return;

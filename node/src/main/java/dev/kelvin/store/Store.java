@@ -39,6 +39,7 @@ import dev.kelvin.store.rocks.ProvenanceRow;
 import dev.kelvin.store.rocks.StoreConfig;
 import dev.kelvin.store.rocks.StoreDirectory;
 import dev.kelvin.store.rocks.StoreException;
+import dev.kelvin.store.rocks.StoreSizes;
 import dev.kelvin.store.scan.CachedDatabase;
 import dev.kelvin.store.scan.DatabaseSource;
 import dev.kelvin.store.scan.JournalRows;
@@ -369,33 +370,38 @@ public final class Store implements StateMachine, Reader {
   }
 
   /**
-   * Rewrites the files without the removed rows. This can take long, and needs space for the new
-   * files in addition to the old ones.
+   * Rewrites the files without the removed rows. This can take long, and needs {@link
+   * StoreSizes#mergeBytes} of free space.
    *
+   * @param paced whether to leave most of the disk's speed to other work
    * @return false if the store was closed or replaced in the meantime
    * @throws dev.kelvin.store.model.NoSpaceException when the disk is full
    */
-  public boolean reclaim() {
-    return use(state -> state.database().reclaim());
+  public boolean reclaim(boolean paced) {
+    return use(state -> state.database().reclaim(paced));
   }
 
-  /** Includes data in memory that is still to be written to a file. */
+  public StoreSizes sizes() {
+    return use(state -> state.database().sizes());
+  }
+
+  /** As {@link dev.kelvin.store.rocks.Database#measure}. For one thread at a time. */
+  public void measure() {
+    use(
+        state -> {
+          state.database().measure();
+          return null;
+        });
+  }
+
   @Override
   public long sizeOnDisk() {
-    return use(
-        state ->
-            state.database().property("rocksdb.total-sst-files-size")
-                + state.database().property("rocksdb.cur-size-all-mem-tables"));
+    return sizes().totalBytes();
   }
 
   @Override
   public long sizeInUse() {
-    return use(
-        state ->
-            Math.min(
-                    state.database().property("rocksdb.total-sst-files-size"),
-                    state.database().property("rocksdb.estimate-live-data-size"))
-                + state.database().property("rocksdb.cur-size-all-mem-tables"));
+    return sizes().inUseBytes();
   }
 
   @Override

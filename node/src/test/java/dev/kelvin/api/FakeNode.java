@@ -179,4 +179,9 @@ public final class FakeNode implements Node {
 
   @Override
   public void vitalsFrom(Supplier<Optional<Vitals>> source) {}
+
+  @Override
+  public boolean leaderIsShortOfSpace() {
+    return false;
+  }
 }

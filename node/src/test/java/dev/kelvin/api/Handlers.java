@@ -22,7 +22,9 @@ public final class Handlers {
   private static Authenticator authenticator() {
     try {
       return new Authenticator(
-          new LoginSettings(null, Duration.ofMinutes(5), 4), () -> ByteString.EMPTY);
+          new LoginSettings(null, Duration.ofMinutes(5), 4),
+          () -> ByteString.EMPTY,
+          System::currentTimeMillis);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

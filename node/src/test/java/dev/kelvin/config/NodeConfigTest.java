@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kelvin.compaction.AutoCompaction;
 import dev.kelvin.peer.PeerAddress;
+import dev.kelvin.space.DiskReserve;
 import dev.kelvin.transport.PortTls;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,8 +25,13 @@ class NodeConfigTest {
         List.of(),
         List.of(),
         new ReplicationSettings(
-            Duration.ofMillis(100), Duration.ofSeconds(1), logRetentionBytes, 1 << 20),
-        new StorageSettings(4 << 20, 8 << 20, 8 << 20, 1 << 20, 0, 2),
+            Duration.ofMillis(100),
+            Duration.ofSeconds(1),
+            logRetentionBytes,
+            1 << 20,
+            true,
+            MembershipRules.DEFAULT),
+        new StorageSettings(4 << 20, 8 << 20, 8 << 20, new DiskReserve(1 << 20, true), 0, 2),
         AutoCompaction.OFF,
         Optional.empty(),
         PortTls.NONE,

@@ -25,8 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 class AuthenticatorTest {
   private static final LoginSettings QUICK = new LoginSettings(null, Duration.ofMinutes(5), 4);
 
-  private final Authenticator node = new Authenticator(QUICK, () -> ByteString.EMPTY);
-  private final Authenticator other = new Authenticator(QUICK, () -> ByteString.EMPTY);
+  private final Authenticator node =
+      new Authenticator(QUICK, () -> ByteString.EMPTY, System::currentTimeMillis);
+  private final Authenticator other =
+      new Authenticator(QUICK, () -> ByteString.EMPTY, System::currentTimeMillis);
   private volatile AuthState state;
 
   AuthenticatorTest() throws Exception {
@@ -102,7 +104,10 @@ class AuthenticatorTest {
     var secret = Files.writeString(dir.resolve("secret"), "s".repeat(32));
     var jwt = new JwtSettings("HS256", null, secret, Duration.ofMinutes(5));
     try (var signer =
-        new Authenticator(new LoginSettings(jwt, jwt.ttl(), 4), () -> ByteString.EMPTY)) {
+        new Authenticator(
+            new LoginSettings(jwt, jwt.ttl(), 4),
+            () -> ByteString.EMPTY,
+            System::currentTimeMillis)) {
       var user = (Caller.LoggedIn) result("root", "secret");
       state = Users.after(state, Users.addRole("numbers"));
       assertEquals(root(), holderOfNewToken(signer, user));

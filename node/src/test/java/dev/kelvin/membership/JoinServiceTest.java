@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.kelvin.api.FakeNode;
 import dev.kelvin.auth.Users;
+import dev.kelvin.config.MembershipRules;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.peer.JoinRequest;
 import dev.kelvin.proto.peer.JoinResponse;
@@ -21,7 +22,12 @@ class JoinServiceTest {
 
   private JoinResponse join(String peerUrl) {
     var response = new CompletableFuture<JoinResponse>();
-    new JoinService(() -> node.replica, node::cluster, () -> node.store.auth, node.store::journal)
+    new JoinService(
+            () -> node.replica,
+            node::cluster,
+            () -> node.store.auth,
+            node.store::journal,
+            MembershipRules.DEFAULT)
         .join(
             JoinRequest.newBuilder().setIncarnation(2).addPeerUrls(peerUrl).build(),
             () -> false,

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.kelvin.auth.Principal;
+import dev.kelvin.config.MembershipRules;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.raft.Membership;
 import dev.kelvin.raft.RaftStatus;
@@ -100,7 +101,9 @@ class ReconfigurationTest {
     try (var timer = Executors.newSingleThreadScheduledExecutor()) {
       var changes =
           new Reconfiguration(
-              () -> new Reconfiguration.Running(replica, cluster, 1000), null, timer);
+              () -> new Reconfiguration.Running(replica, cluster, 1000, MembershipRules.DEFAULT),
+              null,
+              timer);
       var first = remove(changes, 2);
       var second = remove(changes, 3);
       assertEquals(1, proposed.size());

@@ -142,6 +142,11 @@ class GrpcTransportTest {
     }
 
     @Override
+    public boolean isShortOfSpace() {
+      return false;
+    }
+
+    @Override
     public long term() {
       return 1;
     }

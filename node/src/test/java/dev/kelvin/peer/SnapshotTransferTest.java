@@ -99,6 +99,11 @@ class SnapshotTransferTest {
     var receiver =
         new Transport.Receiver() {
           @Override
+          public boolean isShortOfSpace() {
+            return false;
+          }
+
+          @Override
           public long term() {
             return term;
           }

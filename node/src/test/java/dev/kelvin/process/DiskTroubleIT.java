@@ -45,7 +45,7 @@ class DiskTroubleIT {
   private static final int DISK = 96;
   private static final long BELOW_RESERVE = 10 << 20;
   private static final Duration PATIENCE = Duration.ofSeconds(30);
-  private static final ByteString VALUE = ByteString.copyFrom(new byte[16 << 10]);
+  private static final ByteString VALUE = Kv.incompressible(new Random(1), 16 << 10);
 
   @TempDir Path dir;
 

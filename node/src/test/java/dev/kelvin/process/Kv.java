@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
+import java.util.Random;
 
 /** Keys and values as text, through a node's own connection. */
 final class Kv {
@@ -25,5 +26,11 @@ final class Kv {
 
   static RangeRequest range(String key) {
     return RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
+  }
+
+  static ByteString incompressible(Random random, int bytes) {
+    var value = new byte[bytes];
+    random.nextBytes(value);
+    return ByteString.copyFrom(value);
   }
 }

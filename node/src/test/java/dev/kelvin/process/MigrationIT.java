@@ -159,7 +159,7 @@ class MigrationIT {
       var files = shell("cksum etcd/member/*/*");
       node.start(alone).awaitReady();
       assertEquals(before, history(node));
-      assertTrue(node.output().contains("member/ is stale"), node::lastOutput);
+      assertTrue(node.output().contains("member/snap/db is stale"), node::lastOutput);
       write(node, requests);
       var after = history(node);
       node.kill();
@@ -175,6 +175,7 @@ class MigrationIT {
       etcd.kv().put(Feed.put("after the way back", ""));
       etcd.stop();
       assertRefuses(node, "a database that it has not imported", alone);
+      assertTrue(shell("! kelvin inspect etcd").contains("it has not imported"));
     }
   }
 

@@ -90,6 +90,7 @@ class FullDiskBackgroundTest implements Transport {
         this,
         new Mailbox(256, 256),
         truncations::add,
+        List::of,
         new SpaceWait(space, DiskSpace.Waiting.BACKGROUND, events),
         new SpaceWait(space, DiskSpace.Waiting.SNAPSHOT, events));
   }

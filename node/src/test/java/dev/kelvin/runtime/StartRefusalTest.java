@@ -10,6 +10,7 @@ import dev.kelvin.compaction.AutoCompaction;
 import dev.kelvin.config.AdvertisedAddresses;
 import dev.kelvin.config.DamageSettings;
 import dev.kelvin.config.GuardSettings;
+import dev.kelvin.config.MembershipRules;
 import dev.kelvin.config.NodeConfig;
 import dev.kelvin.config.ReplicationSettings;
 import dev.kelvin.config.StorageSettings;
@@ -27,6 +28,7 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntryKind;
 import dev.kelvin.raft.HardState;
+import dev.kelvin.space.DiskReserve;
 import dev.kelvin.store.Cursors;
 import dev.kelvin.store.command.CommandCodec;
 import dev.kelvin.store.command.CommandKind;
@@ -50,6 +52,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -89,8 +92,14 @@ public class StartRefusalTest {
         false,
         List.of(),
         List.of(),
-        new ReplicationSettings(Duration.ofMillis(100), Duration.ofSeconds(1), 8 << 20, 1 << 20),
-        new StorageSettings(1 << 20, 8 << 20, 8 << 20, 1 << 20, 0, 2),
+        new ReplicationSettings(
+            Duration.ofMillis(100),
+            Duration.ofSeconds(1),
+            8 << 20,
+            1 << 20,
+            true,
+            MembershipRules.DEFAULT),
+        new StorageSettings(1 << 20, 8 << 20, 8 << 20, new DiskReserve(1 << 20, true), 0, 2),
         AutoCompaction.OFF,
         Optional.empty(),
         PortTls.NONE,
@@ -435,11 +444,9 @@ public class StartRefusalTest {
   @Test
   void aFileOfTheStoreFoundDamagedByAReadIsRememberedAsTheStoresFailure() throws Exception {
     var key = ByteString.copyFromUtf8("k");
-    var put =
-        PutRequest.newBuilder()
-            .setKey(key)
-            .setValue(ByteString.copyFrom(new byte[100_000]))
-            .build();
+    var value = new byte[100_000];
+    new Random(1).nextBytes(value);
+    var put = PutRequest.newBuilder().setKey(key).setValue(ByteString.copyFrom(value)).build();
     var command = CommandCodec.standard().encode(CommandKind.PUT, 1, 2, 3, put.toByteArray());
     try (var store = Storage.openStore(FileStoreDirectory.open(store()), config(dir).storage())) {
       store.apply(

@@ -255,7 +255,7 @@ final class Operator {
 
   private static String said(MemberChange change) {
     return switch (change) {
-      case MemberChange.Add(Member member) -> "add " + member.id();
+      case MemberChange.Add(Member member, _) -> "add " + member.id();
       case MemberChange.Promote(long id) -> "promote " + id;
       case MemberChange.Remove(long id) -> "remove " + id;
       default -> change.toString();

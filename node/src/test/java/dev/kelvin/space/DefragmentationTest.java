@@ -1,6 +1,7 @@
 package dev.kelvin.space;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -40,7 +41,7 @@ class DefragmentationTest {
               looks.countDown();
               return usable;
             },
-            1000,
+            0,
             fatal::add);
     var feed = new Feed(store);
     var random = new Random(1);
@@ -98,14 +99,30 @@ class DefragmentationTest {
       assertTrue(store.compactRevision() == 100);
     }
     long before = store.sizeOnDisk();
-    usable = before + 999;
+    usable = store.sizes().mergeBytes() - 1;
     defragmentation.begin();
     awaitLook();
     // The next is let in when this one has ended.
     beginUntilLooked();
     assertTrue(store.sizeOnDisk() >= before);
-    usable = before + 1_000_000;
+    usable++;
     beginUntilLooked();
+    awaitSize(before / 4);
+  }
+
+  @Test
+  void removedRowsAreNotInUseAndTheirSpaceComesBackWhenRoomIsScarce() throws Exception {
+    store.flush();
+    store.measure();
+    long before = store.sizeOnDisk();
+    assertTrue(store.sizeInUse() > before * 0.9);
+    while (store.housekeep()) {
+      assertEquals(100, store.compactRevision());
+    }
+    assertTrue(store.sizeInUse() < before / 2, store.sizes()::toString);
+    defragmentation.look(4 * before, false);
+    assertFalse(looks.await(100, TimeUnit.MILLISECONDS), "begun although there is room");
+    defragmentation.look(before, false);
     awaitSize(before / 4);
   }
 

@@ -17,7 +17,8 @@ class DiskSpaceMonitorTest {
   @Test
   void isShortBelowTheReserveAndNoLongerAnEighthAboveIt() {
     try (var watch =
-        new DiskSpaceMonitor("here", () -> usable, 800, space, tries::incrementAndGet)) {
+        new DiskSpaceMonitor(
+            "here", () -> usable, () -> 800, 100, space, _ -> {}, tries::incrementAndGet)) {
       for (long[] step :
           new long[][] {{800, 0}, {799, 1}, {800, 1}, {899, 1}, {900, 0}, {800, 0}}) {
         usable = step[0];
@@ -43,8 +44,10 @@ class DiskSpaceMonitorTest {
               }
               return usable;
             },
-            800,
+            () -> 800,
+            100,
             space,
+            _ -> {},
             tries::incrementAndGet)) {
       usable = 1000;
       watch.look();

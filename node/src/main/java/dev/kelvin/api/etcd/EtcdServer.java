@@ -51,12 +51,6 @@ public final class EtcdServer implements AutoCloseable {
   /** As in etcd: how much larger than its request a gRPC message can be, in bytes. */
   private static final int MESSAGE_OVERHEAD = 512 * 1024;
 
-  /**
-   * etcd has no limit. A client that starts more calls queues them itself, so they take no memory
-   * here.
-   */
-  private static final int MAX_STREAMS_PER_CONNECTION = 8192;
-
   private static final int MAX_CONNECTIONS = 8192;
 
   /**
@@ -77,6 +71,7 @@ public final class EtcdServer implements AutoCloseable {
   private final AuthService auth;
   private final ServerAddresses addresses;
   private final PortTls tls;
+  private final ConnectionSettings connections;
   private final CallMeters calls = new CallMeters();
   private final ClientErrorLog mistakes = new ClientErrorLog(System::nanoTime, LOG::info);
 
@@ -89,7 +84,9 @@ public final class EtcdServer implements AutoCloseable {
       HealthService health,
       AuthService auth,
       ServerAddresses addresses,
-      PortTls tls) {
+      PortTls tls,
+      ConnectionSettings connections) {
+    this.connections = connections;
     this.context = context;
     this.limits = limits;
     this.health = health;
@@ -107,7 +104,7 @@ public final class EtcdServer implements AutoCloseable {
         .directExecutor()
         .maxInboundMessageSize(maxMessageBytes())
         .maxInboundMetadataSize(MAX_METADATA_BYTES)
-        .maxConcurrentCallsPerConnection(MAX_STREAMS_PER_CONNECTION);
+        .maxConcurrentCallsPerConnection(ConnectionSettings.MAX_STREAMS);
   }
 
   /**
@@ -173,12 +170,16 @@ public final class EtcdServer implements AutoCloseable {
     for (var each : outer) {
       negotiator
           .installIn(each)
-          // etcd's values: clients may ping every 5 s, and only during a call. The server pings
-          // after 2 h.
-          .permitKeepAliveTime(5, TimeUnit.SECONDS)
+          .maxConcurrentCallsPerConnection(connections.maxStreams())
+          .permitKeepAliveTime(connections.minPingInterval().toMillis(), TimeUnit.MILLISECONDS)
+          // As in etcd, clients may ping only during a call.
           .permitKeepAliveWithoutCalls(false)
-          .keepAliveTime(2, TimeUnit.HOURS)
-          .keepAliveTimeout(20, TimeUnit.SECONDS)
+          .keepAliveTime(
+              connections.pingInterval().isZero()
+                  ? Long.MAX_VALUE
+                  : connections.pingInterval().toNanos(),
+              TimeUnit.NANOSECONDS)
+          .keepAliveTimeout(connections.pingTimeout().toMillis(), TimeUnit.MILLISECONDS)
           .addServices(Reflection.of(definitions));
     }
     servers = outer.stream().map(NettyServerBuilder::build).toList();

@@ -37,6 +37,7 @@ public class GatewayRoutes {
   private final Instance<LocalAddress> services;
   private final int maxBody;
   private final MemoryPlan memory;
+  private final BrowserRules browsers;
 
   /** Calls in progress that can go on forever. */
   private final Set<GatewayCall> endless = ConcurrentHashMap.newKeySet();
@@ -47,7 +48,12 @@ public class GatewayRoutes {
    * @param services has the services of this node. Their server starts for the first request.
    */
   @Inject
-  GatewayRoutes(RequestBodies bodies, RequestHandler requests, Instance<LocalAddress> services) {
+  GatewayRoutes(
+      RequestBodies bodies,
+      RequestHandler requests,
+      Instance<LocalAddress> services,
+      BrowserRules browsers) {
+    this.browsers = browsers;
     this.bodies = bodies;
     this.services = services;
     maxBody = 2 * requests.limits().maxRequestBytes() + BODY_OVERHEAD;
@@ -75,11 +81,23 @@ public class GatewayRoutes {
     var request = context.request();
     var path = request.path();
     var method = GatewayMethods.find(path.substring(path.indexOf('/', 1) + 1));
+    var origin = request.getHeader(HttpHeaders.ORIGIN);
+    boolean invited = origin != null && browsers.origins().contains(origin);
+    if (invited) {
+      context
+          .response()
+          .putHeader("Access-Control-Allow-Origin", origin)
+          .putHeader("Access-Control-Allow-Methods", "POST")
+          .putHeader("Access-Control-Allow-Headers", "accept, content-type, authorization")
+          .putHeader("Vary", "Origin");
+    }
     if (method == null) {
       refuse(context, Status.NOT_FOUND, "Not Found");
+    } else if (invited && request.method().equals(HttpMethod.OPTIONS)) {
+      context.response().end();
     } else if (!request.method().equals(HttpMethod.POST)) {
       refuse(context, Status.UNIMPLEMENTED, "Method Not Allowed");
-    } else if (isForeign(request)) {
+    } else if (!invited && isForeign(request)) {
       refuse(context, Status.PERMISSION_DENIED, "kelvin: the page is not of this server");
     } else {
       bodies.read(

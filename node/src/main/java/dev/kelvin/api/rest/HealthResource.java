@@ -121,8 +121,9 @@ public class HealthResource {
 
   /**
    * Responds as etcd does. A node is healthy if there is no alarm except excluded ones, the cluster
-   * has a leader, and the node can answer a linearizable read. With {@code serializable=true}, no
-   * leader is necessary, and the node must only be able to answer a serializable read.
+   * has a leader with disk space, and the node would serve a linearizable read. With {@code
+   * serializable=true}, no leader is necessary, and the node must only be able to answer a
+   * serializable read.
    */
   @GET
   @Path("health")
@@ -135,11 +136,14 @@ public class HealthResource {
         return Uni.createFrom().item(health(false, "ALARM " + alarm.name()));
       }
     }
+    if (!local && node.leaderIsShortOfSpace() && !excluded.contains("NOSPACE")) {
+      return Uni.createFrom().item(health(false, "NOSPACE: the leader's disk is short of space"));
+    }
     var member = node.member();
     if (!local && member.isPresent() && member.get().replica().status().leader() == 0) {
       return Uni.createFrom().item(health(false, "RAFT NO LEADER"));
     }
-    var error = requests.admit(false, true);
+    var error = requests.admit(false, local);
     if (error != null) {
       return Uni.createFrom().item(unreadable(error.text()));
     }

@@ -15,10 +15,12 @@ import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
 import dev.kelvin.commandline.Version;
 import dev.kelvin.datadir.Ids;
+import dev.kelvin.datadir.MemberFolder;
 import dev.kelvin.datadir.OwnerToken;
 import dev.kelvin.error.FileErrors;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerChannels;
+import dev.kelvin.peer.PeerClocks;
 import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.proto.care.BootstrapRequest;
 import dev.kelvin.proto.care.CareGrpc;
@@ -202,7 +204,9 @@ final class AdminCommand {
             .map(user -> PeerCredentials.password(user.name(), user.password()))
             .orElse(PeerCredentials.NONE);
     if (given.has(DATA_DIR.name())) {
-      return shown.and(token(Path.of(given.text(DATA_DIR.name()), OwnerToken.FILE)));
+      return shown.and(
+          token(
+              MemberFolder.locate(Path.of(given.text(DATA_DIR.name()))).resolve(OwnerToken.FILE)));
     }
     if (given.has(TOKEN_FILE.name())) {
       return shown.and(token(Path.of(given.text(TOKEN_FILE.name()))));
@@ -380,6 +384,9 @@ final class AdminCommand {
           "leader       %s, term %d%n",
           status.getLeader() == 0 ? "none" : "%016x".formatted(status.getLeader()),
           status.getTerm());
+      if (status.getLeader() == status.getMemberId()) {
+        out.printf("shortcuts    %s%n", status.getShortcuts() ? "taken" : "not taken");
+      }
       out.printf(
           "log          last entry %d of term %d, committed %d, applied %d%n",
           status.getLastIndex(),
@@ -395,6 +402,12 @@ final class AdminCommand {
         status.getDiskFree() >> 20,
         status.getDiskSize() >> 20,
         status.getShortOfSpace() ? ": short of space" : "");
+    status
+        .getClockOffsetsMillisMap()
+        .forEach(
+            (member, millis) ->
+                out.printf(
+                    "clock        of %016x is %s this one%n", member, PeerClocks.describe(millis)));
     for (var alarm : status.getAlarmsList()) {
       out.printf("alarm        %s of %016x%n", alarm.getType(), alarm.getMemberId());
     }

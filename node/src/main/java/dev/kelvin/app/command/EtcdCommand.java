@@ -4,15 +4,21 @@ import dev.kelvin.api.EtcdVersion;
 import dev.kelvin.app.etcdflags.EtcdFlag;
 import dev.kelvin.app.etcdflags.EtcdSources;
 import dev.kelvin.app.etcdflags.EtcdTranslation;
+import dev.kelvin.app.etcdflags.SrvDiscovery;
 import dev.kelvin.app.options.OptionParser;
 import dev.kelvin.app.options.OptionSources;
+import dev.kelvin.app.options.Options;
 import dev.kelvin.app.options.ServerOption;
 import dev.kelvin.cli.Exit;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.Version;
+import dev.kelvin.datadir.DataDirectory;
+import dev.kelvin.datadir.MemberFolder;
+import dev.kelvin.datadir.StartException;
 import java.util.Arrays;
+import java.util.Map;
 
 /**
  * The command {@code kelvin etcd}. It runs a node for people and tools that start etcd. The program
@@ -60,10 +66,27 @@ final class EtcdCommand {
     }
     var sources = new EtcdSources(given, CONFIG_FILE.name(), console.environment());
     var flags = sources.values();
+    var options = options(flags, console);
+    // A member knows the others, and must start while the DNS fails.
+    if (flags.containsKey(EtcdFlag.DISCOVERY_SRV) && !isMember(options)) {
+      SrvDiscovery.apply(flags, SrvDiscovery::lookUp);
+      options = options(flags, console);
+    }
+    return ParsedCommandLine.run(options, sources.warning());
+  }
+
+  private static Options options(Map<EtcdFlag, OptionSources.Value> flags, Console console) {
     var options = EtcdTranslation.options(flags);
     var defaults = EtcdTranslation.defaults(options.get(ServerOption.NAME).text(), flags);
-    return ParsedCommandLine.run(
-        OptionParser.parse(OptionSources.merge(options, defaults, console.environment(), null)),
-        sources.warning());
+    return OptionParser.parse(OptionSources.merge(options, defaults, console.environment(), null));
+  }
+
+  private static boolean isMember(Options options) {
+    try {
+      return DataDirectory.holdsMember(MemberFolder.locate(options.dataDir()));
+    } catch (StartException e) {
+      // The start says what is wrong with the directory.
+      return false;
+    }
   }
 }

@@ -15,7 +15,7 @@ public enum EtcdFlag {
   // Member
   NAME("NAME", ServerOption.NAME),
   DATA_DIR("DIR", ServerOption.DATA_DIR),
-  WAL_DIR("DIR"),
+  WAL_DIR("DIR", ServerOption.ETCD_WAL_DIR),
   SNAPSHOT_COUNT("NUMBER"),
   HEARTBEAT_INTERVAL("MILLISECONDS", ServerOption.HEARTBEAT_INTERVAL),
   ELECTION_TIMEOUT("MILLISECONDS", ServerOption.ELECTION_TIMEOUT),
@@ -32,10 +32,10 @@ public enum EtcdFlag {
   BACKEND_BATCH_LIMIT("NUMBER"),
   MAX_TXN_OPS("NUMBER", ServerOption.MAX_TXN_OPS),
   MAX_REQUEST_BYTES("NUMBER", ServerOption.MAX_REQUEST_BYTES),
-  MAX_CONCURRENT_STREAMS("NUMBER"),
-  GRPC_KEEPALIVE_MIN_TIME("DURATION"),
-  GRPC_KEEPALIVE_INTERVAL("DURATION"),
-  GRPC_KEEPALIVE_TIMEOUT("DURATION"),
+  MAX_CONCURRENT_STREAMS("NUMBER", ServerOption.MAX_CONCURRENT_STREAMS),
+  GRPC_KEEPALIVE_MIN_TIME("DURATION", ServerOption.GRPC_KEEPALIVE_MIN_TIME),
+  GRPC_KEEPALIVE_INTERVAL("DURATION", ServerOption.GRPC_KEEPALIVE_INTERVAL),
+  GRPC_KEEPALIVE_TIMEOUT("DURATION", ServerOption.GRPC_KEEPALIVE_TIMEOUT),
   SOCKET_REUSE_PORT(""),
   SOCKET_REUSE_ADDRESS(""),
   ENABLE_GRPC_GATEWAY("", ServerOption.ENABLE_GRPC_GATEWAY),
@@ -65,9 +65,9 @@ public enum EtcdFlag {
   DISCOVERY_PASSWORD("PASSWORD"),
   DISCOVERY_FALLBACK("exit|proxy"),
   DISCOVERY_PROXY("URL"),
-  DISCOVERY_SRV("DOMAIN", Refusal.DISCOVERY),
-  DISCOVERY_SRV_NAME("NAME"),
-  STRICT_RECONFIG_CHECK(""),
+  DISCOVERY_SRV("DOMAIN", ServerOption.INITIAL_CLUSTER),
+  DISCOVERY_SRV_NAME("NAME", ServerOption.INITIAL_CLUSTER),
+  STRICT_RECONFIG_CHECK("", ServerOption.STRICT_RECONFIG_CHECK),
   PRE_VOTE(""),
   AUTO_COMPACTION_RETENTION("DURATION|NUMBER", ServerOption.AUTO_COMPACTION_RETENTION),
   AUTO_COMPACTION_MODE("periodic|revision", ServerOption.AUTO_COMPACTION_MODE),
@@ -95,8 +95,8 @@ public enum EtcdFlag {
   SELF_SIGNED_CERT_VALIDITY("YEARS", ServerOption.SELF_SIGNED_CERT_VALIDITY),
   PEER_CRL_FILE("FILE", ServerOption.PEER_CRL_FILE),
   CIPHER_SUITES("NAME,...", ServerOption.CIPHER_SUITES),
-  CORS("URL,..."),
-  HOST_WHITELIST("HOST,...", Refusal.HOSTS),
+  CORS("URL,...", ServerOption.CORS),
+  HOST_WHITELIST("HOST,...", ServerOption.HOST_WHITELIST),
   TLS_MIN_VERSION("VERSION", ServerOption.TLS_MIN_VERSION),
   TLS_MAX_VERSION("VERSION", ServerOption.TLS_MAX_VERSION),
 
@@ -115,8 +115,8 @@ public enum EtcdFlag {
   LOG_OUTPUTS("OUTPUT,...", ServerOption.LOG_OUTPUT),
   LOG_LEVEL("LEVEL", ServerOption.LOG_LEVEL),
   LOG_FORMAT("json|console", ServerOption.LOG_FORMAT),
-  ENABLE_LOG_ROTATION(""),
-  LOG_ROTATION_CONFIG_JSON("JSON"),
+  ENABLE_LOG_ROTATION("", ServerOption.LOG_ROTATION),
+  LOG_ROTATION_CONFIG_JSON("JSON", ServerOption.LOG_ROTATION),
   WARNING_UNARY_REQUEST_DURATION("DURATION"),
 
   // Distributed tracing
@@ -134,7 +134,7 @@ public enum EtcdFlag {
   WATCH_PROGRESS_NOTIFY_INTERVAL("DURATION", ServerOption.WATCH_PROGRESS_NOTIFY_INTERVAL),
   WARNING_APPLY_DURATION("DURATION"),
   BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES("NUMBER"),
-  MAX_LEARNERS("NUMBER"),
+  MAX_LEARNERS("NUMBER", ServerOption.MAX_LEARNERS),
   COMPACTION_SLEEP_INTERVAL("DURATION"),
   DOWNGRADE_CHECK_TIME("DURATION"),
   SNAPSHOT_CATCHUP_ENTRIES("NUMBER"),
@@ -158,8 +158,9 @@ public enum EtcdFlag {
 
   /** What to do instead of giving a flag that would do harm if it were ignored. */
   private enum Refusal {
-    DISCOVERY("", "there is no discovery service here; name all members with --initial-cluster"),
-    HOSTS("*", "requests for every host are answered; restrict the access to the port instead"),
+    DISCOVERY(
+        "",
+        "there is no discovery service here; name all members with --initial-cluster or --discovery-srv"),
     PROXY("off", "there is no proxy here; every member forwards requests to the leader");
 
     /** A value with which the flag changes nothing in etcd either. */

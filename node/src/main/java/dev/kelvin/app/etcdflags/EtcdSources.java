@@ -116,9 +116,10 @@ public final class EtcdSources {
     if (flag.advice().isPresent()) {
       throw new OptionException(value.spelling() + ": " + flag.advice().get());
     }
-    // A node writes no log files.
-    boolean file = flag == EtcdFlag.LOG_OUTPUTS && !value.text().matches("default|stdout|stderr");
-    if (flag.option().isEmpty() || file) {
+    // Many files have etcd's default *, with which every web page could change keys.
+    boolean noOrigins =
+        flag == EtcdFlag.CORS && !value.text().matches("(\\s*\\w+://[^/*,\\s]+/?\\s*(,|$))+");
+    if (flag.option().isEmpty() || noOrigins) {
       unused.add(name);
     } else {
       values.put(flag, value);

@@ -10,12 +10,17 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /** Translates the values of etcd's flags into values for options of {@code kelvin server}. */
 public final class EtcdTranslation {
@@ -25,7 +30,12 @@ public final class EtcdTranslation {
           EtcdFlag.INITIAL_ADVERTISE_PEER_URLS,
           EtcdFlag.INITIAL_CLUSTER,
           EtcdFlag.INITIAL_CLUSTER_STATE,
+          EtcdFlag.DISCOVERY_SRV,
+          EtcdFlag.DISCOVERY_SRV_NAME,
           EtcdFlag.ADVERTISE_CLIENT_URLS);
+
+  private static final Pattern CONSOLE =
+      Pattern.compile("default|systemd/journal|(/dev/)?std(out|err)|");
 
   private static final Pattern SCHEME = Pattern.compile("https?://");
 
@@ -68,6 +78,10 @@ public final class EtcdTranslation {
     return Map.of(
         ServerOption.DATA_DIR,
         value(name + ".etcd"),
+        ServerOption.MEMBER_FOLDER,
+        value("true"),
+        ServerOption.ALLOW_HTTP_URLS,
+        value("true"),
         ServerOption.LISTEN_HTTP,
         value("127.0.0.1:0"),
         ServerOption.HTTP_METRICS_ONLY,
@@ -90,7 +104,7 @@ public final class EtcdTranslation {
   }
 
   private void set(EtcdFlag flag, Value value) {
-    if (MEMBERS.contains(flag)) {
+    if (MEMBERS.contains(flag) || flag == EtcdFlag.LOG_ROTATION_CONFIG_JSON) {
       return;
     }
     var translated = new Value(value.parse(text -> translate(flag, text)), value.spelling());
@@ -99,12 +113,12 @@ public final class EtcdTranslation {
     options.put(beside ? ServerOption.LISTEN_METRICS : flag.option().orElseThrow(), translated);
   }
 
-  private static String translate(EtcdFlag flag, String text) {
+  private String translate(EtcdFlag flag, String text) {
     return switch (flag) {
       case HEARTBEAT_INTERVAL, ELECTION_TIMEOUT -> text.matches("\\d+") ? text + "ms" : text;
-      // Only configuration files have nanoseconds.
-      case WATCH_PROGRESS_NOTIFY_INTERVAL, CORRUPT_CHECK_TIME ->
-          text.matches("\\d{7,18}") ? Long.parseLong(text) / 1_000_000 + "ms" : text;
+      case WATCH_PROGRESS_NOTIFY_INTERVAL, CORRUPT_CHECK_TIME -> duration(text);
+      case GRPC_KEEPALIVE_MIN_TIME, GRPC_KEEPALIVE_INTERVAL, GRPC_KEEPALIVE_TIMEOUT ->
+          text.startsWith("-") ? "0" : duration(text);
       case QUOTA_BACKEND_BYTES -> text.startsWith("-") ? "0" : text;
       // For numbers out of range, etcd takes its defaults, which are Kelvin's, too.
       case AUTH_TOKEN_TTL -> text.equals("0") ? ServerOption.AUTH_TOKEN_TTL.standard() : text;
@@ -113,7 +127,11 @@ public final class EtcdTranslation {
               ? ServerOption.BCRYPT_COST.standard()
               : text;
       case LOG_LEVEL -> text.matches("panic|fatal") ? "error" : text;
-      case LOG_OUTPUTS -> text.equals("stdout") ? text : "stderr";
+      case LOG_OUTPUTS -> logOutputs();
+      case ENABLE_LOG_ROTATION ->
+          given
+              .getOrDefault(EtcdFlag.LOG_ROTATION_CONFIG_JSON, value("{}"))
+              .parse(EtcdTranslation::logRotation);
       case LOG_FORMAT ->
           switch (text) {
             case "json" -> "etcd";
@@ -122,6 +140,41 @@ public final class EtcdTranslation {
           };
       default -> text;
     };
+  }
+
+  /** Only configuration files have nanoseconds. */
+  private static String duration(String text) {
+    return text.matches("\\d{7,18}") ? Long.parseLong(text) / 1_000_000 + "ms" : text;
+  }
+
+  /** A node writes to one console and one file at most. */
+  private String logOutputs() {
+    var outputs = urls(EtcdFlag.LOG_OUTPUTS);
+    var console = outputs.stream().filter(CONSOLE.asMatchPredicate()).limit(1);
+    var file = outputs.stream().filter(CONSOLE.asMatchPredicate().negate()).limit(1);
+    return Stream.concat(
+            console.map(name -> name.endsWith("stdout") ? "stdout" : "stderr"),
+            file.map(name -> name.contains("/") ? name : "./" + name))
+        .collect(Collectors.joining(","));
+  }
+
+  /** etcd takes a size of 0 for its default. */
+  private static String logRotation(String json) {
+    var problem = "must be like {\"maxsize\": 100, \"maxbackups\": 5, \"maxage\": 7}";
+    try {
+      if (new Load(LoadSettings.builder().build()).loadFromString(json.toLowerCase(Locale.ROOT))
+          instanceof Map<?, ?> fields) {
+        var size = Objects.toString(fields.get("maxsize"), "0");
+        return "maxsize=%s,maxbackups=%s,maxage=%s"
+            .formatted(
+                size.equals("0") ? "100" : size,
+                Objects.toString(fields.get("maxbackups"), "0"),
+                Objects.toString(fields.get("maxage"), "0"));
+      }
+    } catch (YamlEngineException e) {
+      throw new IllegalArgumentException(problem, e);
+    }
+    throw new IllegalArgumentException(problem);
   }
 
   private List<String> urls(EtcdFlag flag) {

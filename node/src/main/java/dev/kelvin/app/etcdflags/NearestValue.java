@@ -1,5 +1,6 @@
 package dev.kelvin.app.etcdflags;
 
+import dev.kelvin.api.etcd.ConnectionSettings;
 import dev.kelvin.app.options.OptionParser;
 import dev.kelvin.config.ReplicationSettings;
 import java.util.OptionalLong;
@@ -12,7 +13,7 @@ final class NearestValue {
 
   /** Returns empty if the value needs no change, or is no plain number. */
   static OptionalLong of(EtcdFlag flag, String text) {
-    if (!text.matches("[1-9]\\d{0,17}")) {
+    if (!text.matches("0|[1-9]\\d{0,17}")) {
       return OptionalLong.empty();
     }
     long given = Long.parseLong(text);
@@ -20,8 +21,14 @@ final class NearestValue {
     long nearest =
         switch (flag) {
           case MAX_REQUEST_BYTES -> Math.min(given, OptionParser.MAX_REQUEST);
+          case MAX_CONCURRENT_STREAMS ->
+              given == 0
+                  ? ConnectionSettings.MAX_STREAMS
+                  : Math.min(given, ConnectionSettings.MAX_STREAMS);
+          // Every node joins as a learner.
+          case MAX_LEARNERS -> Math.clamp(given, 1, OptionParser.MAX_COUNT);
           // These two move apart, so that a timeout keeps its number of heartbeats.
-          case HEARTBEAT_INTERVAL -> Math.max(tick, given - given % tick);
+          case HEARTBEAT_INTERVAL -> given == 0 ? 0 : Math.max(tick, given - given % tick);
           case ELECTION_TIMEOUT -> Math.ceilDiv(given, tick) * tick;
           default -> given;
         };

@@ -29,11 +29,13 @@ public final class EarlyLogs {
     Formatter formatter =
         options.logFormat() != LogFormat.TEXT
             ? new JsonLogs(options.logFormat())
-            : TerminalUtils.hasColorSupport()
+            : TerminalUtils.hasColorSupport() && options.logTarget().file().isEmpty()
                 ? new ColorPatternFormatter(LOG_FORMAT)
                 : new PatternFormatter(LOG_FORMAT);
     var target =
-        options.logToStderr() ? ConsoleHandler.Target.SYSTEM_ERR : ConsoleHandler.Target.SYSTEM_OUT;
+        options.logTarget().stderr()
+            ? ConsoleHandler.Target.SYSTEM_ERR
+            : ConsoleHandler.Target.SYSTEM_OUT;
     var output = new ConsoleHandler(target, formatter);
     var loggers = LogContext.getLogContext();
     // Until Quarkus has started, libraries would record every detail, even the bytes of messages.

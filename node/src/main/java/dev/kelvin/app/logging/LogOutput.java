@@ -1,5 +1,6 @@
 package dev.kelvin.app.logging;
 
+import dev.kelvin.app.options.LogTarget;
 import java.io.ByteArrayOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -64,12 +65,31 @@ public final class LogOutput extends OutputStream {
    * Redirects standard output and standard error of this process. Must be called before the first
    * logger is created.
    */
-  public static void install() {
-    out = new LogOutput(new FileOutputStream(FileDescriptor.out), MOST_WAITING, LogOutput::tell);
-    err = new LogOutput(new FileOutputStream(FileDescriptor.err), MOST_WAITING, LogOutput::tell);
+  public static void install(LogTarget target) {
+    OutputStream stdout = new FileOutputStream(FileDescriptor.out);
+    OutputStream stderr = new FileOutputStream(FileDescriptor.err);
+    out =
+        new LogOutput(
+            target.stderr() ? stdout : withFile(stdout, target), MOST_WAITING, LogOutput::tell);
+    err =
+        new LogOutput(
+            target.stderr() ? withFile(stderr, target) : stderr, MOST_WAITING, LogOutput::tell);
     System.setOut(new PrintStream(out, false, System.out.charset()));
     System.setErr(new PrintStream(err, false, System.err.charset()));
     Runtime.getRuntime().addShutdownHook(new Thread(LogOutput::drain, "kelvin-log-end"));
+  }
+
+  private static OutputStream withFile(OutputStream console, LogTarget target) {
+    if (target.file().isEmpty()) {
+      return console;
+    }
+    var file = target.file().get();
+    try {
+      return new LogFile(file, target.rotation(), console, target.console());
+    } catch (IOException e) {
+      System.err.println("kelvin: logging to the console, and not to " + e.getMessage());
+      return console;
+    }
   }
 
   private static void tell(long lines) {

@@ -186,6 +186,10 @@ public class Metrics {
         "Batches that took longer than 100 ms to apply.",
         measures.slowApplies());
     page.gauge(
+        "kelvin_raft_shortcuts",
+        "1 while this member leads, and saves its followers a round trip.",
+        replica.takesShortcuts() ? 1 : 0);
+    page.gauge(
         "etcd_server_snapshot_apply_in_progress_total",
         "1 while a snapshot takes the place of the store.",
         measures.installing() ? 1 : 0);
@@ -324,6 +328,14 @@ public class Metrics {
         "etcd_network_peer_round_trip_time_seconds",
         "Time of a call to a member and back.");
     peers.forEach((id, meter) -> page.value(meter.roundTrips().snapshot(), "To", hex(id)));
+    page.family(
+        GAUGE,
+        "kelvin_peer_clock_offset_seconds",
+        "How far the clock of a member is ahead of this node's; 0 up to a second.");
+    node.peerMeters()
+        .clocks()
+        .offsetsMillis()
+        .forEach((id, millis) -> page.value(millis / 1000.0, "To", hex(id)));
     var self = hex(node.memberId());
     page.family(GAUGE, "etcd_network_active_peers", "1 while messages can be sent.");
     peers.forEach(

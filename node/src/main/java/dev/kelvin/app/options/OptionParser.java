@@ -3,8 +3,9 @@ package dev.kelvin.app.options;
 import dev.kelvin.api.check.Limits;
 import dev.kelvin.compaction.AutoCompaction;
 import dev.kelvin.config.DamageSettings;
+import dev.kelvin.config.MembershipRules;
 import dev.kelvin.config.ReplicationSettings;
-import dev.kelvin.config.StorageSettings;
+import dev.kelvin.datadir.MemberFolder;
 import dev.kelvin.memory.MemorySizes;
 import dev.kelvin.store.snapshot.Restoration;
 import dev.kelvin.store.snapshot.RevisionBump;
@@ -47,6 +48,8 @@ public final class OptionParser {
 
   private static final int MAX_ELECTION_SECONDS = 60;
 
+  public static final int MAX_COUNT = 1_000_000;
+
   private static final long KIB = 1024;
   private static final long MIB = 1024 * KIB;
   private static final long GIB = 1024 * MIB;
@@ -88,15 +91,25 @@ public final class OptionParser {
               + spelling(bootstrap ? ServerOption.BOOTSTRAP : ServerOption.JOIN)
               + " out");
     }
+    var sizes = new StorageOptionParser(this);
+    var storage = sizes.parse(memory());
     return new Options(
         name,
         get(ServerOption.DATA_DIR, OptionParser::path),
+        new MemberFolder(
+            get(ServerOption.MEMBER_FOLDER, OptionParser::bool),
+            get(
+                ServerOption.ETCD_WAL_DIR,
+                text -> text.isEmpty() ? Optional.empty() : Optional.of(path(text)))),
         listenAddresses,
         get(ServerOption.HTTP_METRICS_ONLY, OptionParser::bool),
         get(ServerOption.ENABLE_GRPC_GATEWAY, OptionParser::bool),
         get(ServerOption.CONSOLE, OptionParser::bool),
+        ConnectionOptionParser.grpc(this),
+        ConnectionOptionParser.browsers(this),
         new AdvertisedUrlParser(this, listenAddresses)
-            .parse(initial, clientTls, peerTls.isPresent()),
+            .parse(
+                initial, clientTls, peerTls.isPresent() && !tls.isPlain(ServerOption.LISTEN_PEER)),
         bootstrap,
         !values.get(ServerOption.SINGLE_NODE).text().isEmpty() || alone && !bootstrap,
         initial.map(InitialCluster::toJoin).orElse(join),
@@ -105,12 +118,12 @@ public final class OptionParser {
         get(ServerOption.EXIT_ZERO_WHEN_STOPPED, OptionParser::bool),
         get(ServerOption.STRICT_READINESS, OptionParser::bool),
         get(ServerOption.FORCE_NEW_CLUSTER, OptionParser::bool),
-        replication(),
-        limits(),
+        replication(sizes.logRetentionBytes()),
+        limits(storage.quotaBytes()),
         get(ServerOption.WATCH_PROGRESS_NOTIFY_INTERVAL, OptionParser::progressInterval),
         autoCompaction(),
         memory(),
-        storage(),
+        storage,
         clientTls,
         peerTls,
         LoginOptionParser.parse(this),
@@ -121,7 +134,7 @@ public final class OptionParser {
         get(ServerOption.CACHE_USER, text -> text),
         get(ServerOption.LOG_LEVEL, OptionParser::level),
         logFormat(),
-        get(ServerOption.LOG_OUTPUT, OptionParser::isStderr),
+        LogTarget.parse(this),
         restoration(bootstrap));
   }
 
@@ -151,7 +164,7 @@ public final class OptionParser {
     return new ListenAddresses(clients, sockets, peers, http, metrics, cache, json);
   }
 
-  private ReplicationSettings replication() {
+  private ReplicationSettings replication(long logRetentionBytes) {
     var heartbeat =
         get(
             ServerOption.HEARTBEAT_INTERVAL,
@@ -173,19 +186,19 @@ public final class OptionParser {
     return new ReplicationSettings(
         heartbeat,
         election,
-        size(ServerOption.LOG_RETENTION_SIZE, MIB, 1024 * GIB),
-        size(ServerOption.SNAPSHOT_RATE, MIB, 1024 * GIB));
+        logRetentionBytes,
+        size(ServerOption.SNAPSHOT_RATE, MIB, 1024 * GIB),
+        get(ServerOption.RAFT_SHORTCUTS, OptionParser::bool),
+        new MembershipRules(
+            get(ServerOption.MAX_LEARNERS, text -> count(text, MAX_COUNT)),
+            get(ServerOption.STRICT_RECONFIG_CHECK, OptionParser::bool)));
   }
 
-  private Limits limits() {
+  private Limits limits(long quotaBytes) {
     return new Limits(
         (int) size(ServerOption.MAX_REQUEST_BYTES, KIB, MAX_REQUEST),
-        get(ServerOption.MAX_TXN_OPS, OptionParser::ops),
-        quotaBytes());
-  }
-
-  private long quotaBytes() {
-    return size(ServerOption.QUOTA_BACKEND_BYTES, 0, 1024 * GIB);
+        get(ServerOption.MAX_TXN_OPS, text -> count(text, MAX_COUNT)),
+        quotaBytes);
   }
 
   /**
@@ -196,22 +209,6 @@ public final class OptionParser {
       throw new IllegalArgumentException("must be 1 or 2");
     }
     return Integer.parseInt(text);
-  }
-
-  private StorageSettings storage() {
-    // Whoever sets the heap may have left no room for larger caches.
-    var memory =
-        memory()
-            .or(() -> HeapSize.isExplicit() ? Optional.empty() : Optional.of(MemorySizes.detect()));
-    return new StorageSettings(
-        size(ServerOption.LOG_SEGMENT_SIZE, MIB, GIB),
-        sizeOrAuto(ServerOption.STORE_CACHE_SIZE, MIB, 1024 * GIB)
-            .orElse(memory.map(MemorySizes::blockCacheBytes).orElse(64 * MIB)),
-        sizeOrAuto(ServerOption.STORE_MEMTABLE_SIZE, MIB, 64 * GIB)
-            .orElse(memory.map(MemorySizes::memtableBytes).orElse(64 * MIB)),
-        size(ServerOption.DISK_RESERVE, MIB, 1024 * GIB),
-        quotaBytes(),
-        get(ServerOption.CLUSTER_FORMAT, text -> text.equals("auto") ? 0 : clusterFormat(text)));
   }
 
   private Optional<Restoration> restoration(boolean bootstrap) {
@@ -280,13 +277,13 @@ public final class OptionParser {
     return sizeOrAuto(ServerOption.MEMORY, 256 * MIB, 1024 * GIB).map(MemorySizes::new);
   }
 
-  private Optional<Long> sizeOrAuto(ServerOption setting, long least, long most) {
+  Optional<Long> sizeOrAuto(ServerOption setting, long least, long most) {
     return values.get(setting).text().equalsIgnoreCase("auto")
         ? Optional.empty()
         : Optional.of(size(setting, least, most));
   }
 
-  private long size(ServerOption setting, long least, long most) {
+  long size(ServerOption setting, long least, long most) {
     return get(
         setting,
         text -> {
@@ -428,9 +425,9 @@ public final class OptionParser {
     return duration;
   }
 
-  private static int ops(String text) {
-    if (!text.matches("\\d{1,6}|1000000") || Integer.parseInt(text) < 1) {
-      throw new IllegalArgumentException("must be a number from 1 to 1000000");
+  static int count(String text, int most) {
+    if (!text.matches("\\d{1,9}") || Integer.parseInt(text) < 1 || Integer.parseInt(text) > most) {
+      throw new IllegalArgumentException("must be a number from 1 to " + most);
     }
     return Integer.parseInt(text);
   }
@@ -462,14 +459,6 @@ public final class OptionParser {
     boolean json = get(ServerOption.LOG_JSON, OptionParser::bool);
     var format = get(ServerOption.LOG_FORMAT, LogFormat::parse);
     return json && format == LogFormat.TEXT ? LogFormat.JSON : format;
-  }
-
-  private static boolean isStderr(String text) {
-    return switch (text) {
-      case "stdout" -> false;
-      case "stderr" -> true;
-      default -> throw new IllegalArgumentException("must be stdout or stderr");
-    };
   }
 
   static Path path(String text) {

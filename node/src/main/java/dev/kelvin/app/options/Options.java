@@ -1,12 +1,15 @@
 package dev.kelvin.app.options;
 
 import dev.kelvin.api.check.Limits;
+import dev.kelvin.api.etcd.ConnectionSettings;
+import dev.kelvin.api.rest.BrowserRules;
 import dev.kelvin.compaction.AutoCompaction;
 import dev.kelvin.config.AdvertisedAddresses;
 import dev.kelvin.config.DamageSettings;
 import dev.kelvin.config.GuardSettings;
 import dev.kelvin.config.ReplicationSettings;
 import dev.kelvin.config.StorageSettings;
+import dev.kelvin.datadir.MemberFolder;
 import dev.kelvin.login.LoginSettings;
 import dev.kelvin.memory.MemorySizes;
 import dev.kelvin.store.snapshot.Restoration;
@@ -40,10 +43,13 @@ import java.util.stream.Collectors;
 public record Options(
     String name,
     Path dataDir,
+    MemberFolder memberFolder,
     ListenAddresses listenAddresses,
     boolean httpMetricsOnly,
     boolean grpcGateway,
     boolean console,
+    ConnectionSettings connections,
+    BrowserRules browsers,
     AdvertisedAddresses advertisedAddresses,
     boolean bootstrap,
     boolean singleNode,
@@ -67,7 +73,7 @@ public record Options(
     String cacheUser,
     String logLevel,
     LogFormat logFormat,
-    boolean logToStderr,
+    LogTarget logTarget,
     Optional<Restoration> restoration) {
   public Options {
     join = List.copyOf(join);
@@ -130,6 +136,10 @@ public record Options(
         + autoCompaction
         + " quota-backend-bytes="
         + limits.quotaBytes()
+        + (replication.shortcuts() ? "" : " raft-shortcuts=false")
+        + " max-learners="
+        + replication.membership().maxLearners()
+        + (replication.membership().strict() ? "" : " strict-reconfig-check=false")
         + " log-segment-size="
         + storage.logSegmentBytes()
         + " log-retention-size="
@@ -142,7 +152,7 @@ public record Options(
         + " snapshot-rate="
         + replication.snapshotBytesPerSecond()
         + " disk-reserve="
-        + storage.diskReserveBytes()
+        + (storage.reserve().fixed() ? storage.reserve().baseBytes() : "auto")
         + clientTls.map(tls -> " cert-file=" + tls.own().certificate()).orElse("")
         + peerTls.map(tls -> " peer-cert-file=" + tls.own().certificate()).orElse("")
         + (clientTls.or(() -> peerTls).map(TlsSettings::optional).orElse(false)

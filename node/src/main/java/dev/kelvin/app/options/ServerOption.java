@@ -12,6 +12,16 @@ import java.util.Optional;
 public enum ServerOption {
   NAME("name", "NAME", "kelvin", "Name of the node."),
   DATA_DIR("data-dir", "DIR", "data", "Directory of the log and the store."),
+  MEMBER_FOLDER(
+      "member-folder",
+      "BOOLEAN",
+      "false",
+      "A new node keeps its data in DIR/member, so that etcd's runbooks work."),
+  ETCD_WAL_DIR(
+      "etcd-wal-dir",
+      "DIR",
+      "",
+      "Log of the etcd whose data directory is imported. Default: in that directory."),
   LISTEN_CLIENT(
       "listen-client",
       "HOST:PORT,...",
@@ -47,6 +57,33 @@ public enum ServerOption {
       "true|false",
       "true",
       "Offer the console for browsers, /ui/. It needs the JSON gateway."),
+  CORS(
+      "cors",
+      "URL,...",
+      "",
+      "Origins of other web pages that may use the JSON gateway. Default: none."),
+  HOST_WHITELIST(
+      "host-whitelist",
+      "HOST,...",
+      "",
+      "Without TLS and users, serve keys over HTTP only for these host names. Default: for all."),
+  GRPC_KEEPALIVE_MIN_TIME(
+      "grpc-keepalive-min-time",
+      "DURATION",
+      "5s",
+      "A client that pings more often than this loses its connection."),
+  GRPC_KEEPALIVE_INTERVAL(
+      "grpc-keepalive-interval",
+      "DURATION",
+      "2h",
+      "Time of silence after which the node pings a client, at least 10s. 0: never."),
+  GRPC_KEEPALIVE_TIMEOUT(
+      "grpc-keepalive-timeout", "DURATION", "20s", "Time that a client has to answer such a ping."),
+  MAX_CONCURRENT_STREAMS(
+      "max-concurrent-streams",
+      "NUMBER",
+      "8192",
+      "Largest number of calls on one connection, up to 8192. Clients queue further ones."),
   LISTEN_CACHE(
       "listen-cache", "HOST:PORT", "", "Address for the binary cache protocol. Default: none."),
   LISTEN_JSON("listen-json", "HOST:PORT", "", "Address for JSON lines over TCP. Default: none."),
@@ -146,6 +183,17 @@ public enum ServerOption {
       "DURATION",
       "1s",
       "Time without a heartbeat after which a new leader is elected."),
+  RAFT_SHORTCUTS(
+      "raft-shortcuts",
+      "true|false",
+      "true",
+      "As the leader of three distant voters, save the followers a round trip."),
+  MAX_LEARNERS("max-learners", "NUMBER", "1", "Largest number of learners."),
+  STRICT_RECONFIG_CHECK(
+      "strict-reconfig-check",
+      "true|false",
+      "true",
+      "Refuse a change of members after which too few voters would run."),
   MAX_REQUEST_BYTES(
       "max-request-bytes", "SIZE", "1.5MiB", "Largest size of a request that changes data."),
   MAX_TXN_OPS("max-txn-ops", "NUMBER", "128", "Largest number of operations in a transaction."),
@@ -169,12 +217,16 @@ public enum ServerOption {
       "SIZE",
       "0",
       "Space quota of the store. Beyond it, the alarm NOSPACE is raised. 0: no quota."),
-  LOG_SEGMENT_SIZE("log-segment-size", "SIZE", "64MiB", "Size of one file of the Raft log."),
+  LOG_SEGMENT_SIZE(
+      "log-segment-size",
+      "SIZE",
+      "auto",
+      "Size of one file of the Raft log. auto follows the disk, up to 64MiB."),
   LOG_RETENTION_SIZE(
       "log-retention-size",
       "SIZE",
-      "256MiB",
-      "Largest size of the Raft log that is kept for members that lag."),
+      "auto",
+      "Largest size of the Raft log that is kept for members that lag. auto follows the disk, up to 256MiB."),
   MEMORY(
       "memory",
       "SIZE",
@@ -195,8 +247,8 @@ public enum ServerOption {
   DISK_RESERVE(
       "disk-reserve",
       "SIZE",
-      "256MiB",
-      "Free space for deletes and compaction. With less, writes that add data are refused."),
+      "auto",
+      "Free space for deletes and compaction. With less, writes that add data are refused. auto follows the disk and the store."),
   CERT_FILE(
       "cert-file", "FILE", "", "Certificate for clients, with its chain, in PEM. Turns TLS on."),
   KEY_FILE("key-file", "FILE", "", "Private key of --cert-file, in PEM."),
@@ -274,6 +326,11 @@ public enum ServerOption {
       "BOOLEAN",
       "false",
       "Also take connections without TLS, while a cluster changes to it or from it."),
+  ALLOW_HTTP_URLS(
+      "allow-http-urls",
+      "BOOLEAN",
+      "false",
+      "A port with a certificate may have only http:// URLs, as in etcd. It then needs no TLS."),
   AUTH_TOKEN(
       "auth-token",
       "TYPE",
@@ -317,7 +374,16 @@ public enum ServerOption {
       "text",
       "Format of log lines: text, json, or etcd (JSON with etcd's field names)."),
   LOG_JSON("log-json", "BOOLEAN", "false", "The same as --log-format=json."),
-  LOG_OUTPUT("log-output", "OUTPUT", "stdout", "Where log lines are written: stdout or stderr.");
+  LOG_OUTPUT(
+      "log-output",
+      "OUTPUT,...",
+      "stdout",
+      "Where log lines are written: stdout or stderr, a file with / in its name, or both."),
+  LOG_ROTATION(
+      "log-rotation",
+      "FIELD=NUMBER,...",
+      "",
+      "Begin a new log file at maxsize MiB, and keep maxbackups old ones for maxage days. Default: never.");
 
   private final String key;
   private final String form;

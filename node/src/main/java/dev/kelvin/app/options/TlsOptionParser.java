@@ -70,7 +70,8 @@ final class TlsOptionParser {
                 false,
                 !options.get(ServerOption.CLIENT_CERT_AUTH, "false"::equals),
                 Optional.empty()),
-            plain(ServerOption.LISTEN_CLIENT));
+            plain(ServerOption.LISTEN_CLIENT),
+            false);
     // A proxy with a certificate of its own can stand before a node without TLS. The HTTP port
     // always takes connections without TLS, too.
     refuseHttps(
@@ -118,24 +119,36 @@ final class TlsOptionParser {
                 !options.get(ServerOption.PEER_SKIP_CLIENT_SAN_VERIFICATION, OptionParser::bool),
                 false,
                 file(ServerOption.TRUSTED_CA_FILE)),
-            plain(ServerOption.LISTEN_PEER));
+            plain(ServerOption.LISTEN_PEER),
+            // Other members may have no certificates yet, so their URLs decide how they are called.
+            isPlain(ServerOption.LISTEN_PEER));
     refuseHttps(tls, source, PEER_ADDRESSES);
     if (plain(ServerOption.LISTEN_PEER).isEmpty()) {
-      refuseHttp(tls, source, PEER_ADDRESSES);
+      refuseHttp(tls, source, ServerOption.LISTEN_PEER, ServerOption.ADVERTISE_PEER);
+      if (!given(ServerOption.ALLOW_HTTP_URLS)) {
+        refuseHttp(tls, source, PEER_ADDRESSES);
+      }
     }
     return tls;
   }
 
   /**
    * Returns the addresses with {@code http://} in a list that has others, too. A certificate for
-   * none of the addresses is a mistake.
+   * none of the addresses is a mistake, unless that {@link #isPlain(ServerOption) is allowed}.
    */
   private List<SocketAddress> plain(ServerOption option) {
     var urls = names(option);
     var plain = urls.stream().filter(TlsOptionParser::isPlain).toList();
-    return plain.equals(urls)
+    return plain.equals(urls) && !given(ServerOption.ALLOW_HTTP_URLS)
         ? List.of()
         : plain.stream().map(TlsOptionParser::socketAddress).toList();
+  }
+
+  /** Whether a port goes without TLS at all its addresses, although it may have a certificate. */
+  boolean isPlain(ServerOption listen) {
+    return given(ServerOption.ALLOW_HTTP_URLS)
+        && !given(ServerOption.TLS_OPTIONAL)
+        && names(listen).stream().allMatch(TlsOptionParser::isPlain);
   }
 
   private static boolean isPlain(String url) {
@@ -210,10 +223,11 @@ final class TlsOptionParser {
       Optional<CredentialFiles> outgoing,
       Optional<SelfSigned> selfSigned,
       ClientRules clients,
-      List<SocketAddress> plain) {
+      List<SocketAddress> plain,
+      boolean allPlain) {
     var protocols = protocols();
     var suites = names(ServerOption.CIPHER_SUITES);
-    boolean optional = options.get(ServerOption.TLS_OPTIONAL, OptionParser::bool);
+    boolean optional = allPlain || options.get(ServerOption.TLS_OPTIONAL, OptionParser::bool);
     // Only a node that makes certificates may use the class SelfSigned, which loads a library.
     var files = selfSigned.isPresent() ? selfSigned.map(SelfSigned::files) : named;
     return files.map(

@@ -36,7 +36,7 @@ public final class FrameworkSettings {
     if (options.logFormat() != LogFormat.TEXT) {
       settings.put("quarkus.log.console.filter", JsonLogSwitch.NAME);
     }
-    settings.put("quarkus.log.console.stderr", Boolean.toString(options.logToStderr()));
+    settings.put("quarkus.log.console.stderr", Boolean.toString(options.logTarget().stderr()));
     for (var category : LogLevel.CATEGORIES) {
       // These loggers have a level and a handler already. With the handlers of Quarkus, each line
       // would be printed twice.

@@ -1,6 +1,5 @@
 package dev.kelvin.app.server;
 
-import com.google.protobuf.ByteString;
 import dev.kelvin.admin.ForcedRecovery;
 import dev.kelvin.app.logging.LogOutput;
 import dev.kelvin.app.options.Address;
@@ -11,6 +10,7 @@ import dev.kelvin.commandline.Version;
 import dev.kelvin.config.NodeConfig;
 import dev.kelvin.datadir.DataDirectory;
 import dev.kelvin.datadir.EtcdDirectory;
+import dev.kelvin.datadir.MemberFolder;
 import dev.kelvin.login.Authenticator;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.runtime.Node;
@@ -18,10 +18,10 @@ import dev.kelvin.runtime.NodeRuntime;
 import dev.kelvin.store.snapshot.Restoration;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /** Starts a {@link NodeRuntime} as the node that the servers use. */
 public final class NodeStarter {
@@ -30,29 +30,34 @@ public final class NodeStarter {
   public static NodeFactory factory() {
     return options -> {
       // First, because an etcd keeps its certificates where this node would write its own.
-      var restored = restoredCluster(options);
+      var data = options.memberFolder().choose(options.dataDir());
+      options.memberFolder().linkWal(options.dataDir());
+      var restored = restoredCluster(options, data);
       var restoration =
           EtcdDirectory.toImport(
                   options.dataDir(),
+                  data,
                   restored.map(cluster -> 1 + cluster.others().size()).orElse(newMembers(options)))
               .or(options::restoration);
       var tls = TlsOfPorts.open(options);
       var started = new CompletableFuture<NodeRuntime>();
-      var authenticator = authenticator(options, () -> started.join().tokenSecret());
+      var authenticator = authenticator(options, started);
+      var config = config(options, data, tls, restoration, restored);
       if (options.forceNewCluster()) {
-        ForcedRecovery.prepare(config(options, tls, restoration, restored));
+        ForcedRecovery.prepare(config);
       }
       // A replica that cannot continue must end at once, because its state may be wrong from now
       // on.
       var node =
           NodeRuntime.start(
-              config(options, tls, restoration, restored),
+              config,
               authenticator,
               _ -> {
                 LogOutput.drain();
                 Runtime.getRuntime().halt(1);
               });
       started.complete(node);
+      MemberFolder.guard(options.dataDir(), data);
       return new NodeFactory.Running() {
         @Override
         public Node node() {
@@ -94,17 +99,23 @@ public final class NodeStarter {
     };
   }
 
-  private static Authenticator authenticator(Options options, Supplier<ByteString> secret) {
+  private static Authenticator authenticator(Options options, CompletableFuture<NodeRuntime> node) {
     try {
-      return new Authenticator(options.login(), secret);
+      return new Authenticator(
+          options.login(),
+          () -> node.join().tokenSecret(),
+          () ->
+              node.isDone()
+                  ? node.join().peerMeters().clocks().clusterTimeMillis()
+                  : System.currentTimeMillis());
     } catch (IOException e) {
       throw new UncheckedIOException(ServerOption.AUTH_TOKEN.option() + ": " + e.getMessage(), e);
     }
   }
 
   /** As in etcd, the members of a restore count, whatever list the node was first started with. */
-  private static Optional<InitialCluster> restoredCluster(Options options) {
-    var members = options.bootstrap() ? "" : EtcdDirectory.restoredCluster(options.dataDir());
+  private static Optional<InitialCluster> restoredCluster(Options options, Path data) {
+    var members = options.bootstrap() ? "" : EtcdDirectory.restoredCluster(options.dataDir(), data);
     boolean named = ("," + members).contains("," + options.name() + "=");
     return InitialCluster.parse(named ? members : "", options.name())
         .filter(cluster -> !cluster.isAlone());
@@ -119,18 +130,18 @@ public final class NodeStarter {
 
   private static NodeConfig config(
       Options options,
+      Path data,
       TlsOfPorts tls,
       Optional<Restoration> restoration,
       Optional<InitialCluster> restored) {
     return new NodeConfig(
         options.name(),
         Version.KELVIN,
-        options.dataDir(),
+        data,
         peerAddresses(options.listenAddresses().peers()),
         options.advertisedAddresses(),
         restored.isEmpty()
-            && (options.bootstrap()
-                || options.singleNode() && !DataDirectory.holdsMember(options.dataDir())),
+            && (options.bootstrap() || options.singleNode() && !DataDirectory.holdsMember(data)),
         peerAddresses(restored.map(InitialCluster::toJoin).orElse(options.join())),
         peerAddresses(restored.map(InitialCluster::toFoundFor).orElse(options.initialMembers())),
         options.replication(),

@@ -13,6 +13,7 @@ import dev.kelvin.api.etcd.service.AuthService;
 import dev.kelvin.api.etcd.service.HealthService;
 import dev.kelvin.api.etcd.service.ServiceContext;
 import dev.kelvin.api.etcd.stream.StreamSettings;
+import dev.kelvin.api.rest.BrowserRules;
 import dev.kelvin.api.rest.ConsoleRoutes;
 import dev.kelvin.api.rest.GatewayRoutes;
 import dev.kelvin.api.rest.HealthSettings;
@@ -68,6 +69,19 @@ public class ServerBeans {
         threads.eventLoops(),
         threads.readers(),
         threads.storeJobs());
+    long volumeBytes = launch.options().dataDir().toFile().getTotalSpace();
+    LOG.infof(
+        "Disk in MiB: volume %d, reserve %d%s, log %d in segments of %d",
+        volumeBytes >> 20,
+        storage.reserve().baseBytes() >> 20,
+        storage.reserve().fixed() ? "" : " and room for merges",
+        launch.options().replication().logRetentionBytes() >> 20,
+        storage.logSegmentBytes() >> 20);
+    if (volumeBytes > 0
+        && storage.reserve().baseBytes() + 2 * storage.logSegmentBytes() > volumeBytes) {
+      LOG.warn(
+          "the reserve and two segments of the log leave no room for keys on this volume: lower --disk-reserve, --log-segment-size and --store-memtable-size, or leave them out");
+    }
     return launch.running().node();
   }
 
@@ -88,6 +102,12 @@ public class ServerBeans {
   @Singleton
   HealthSettings healthSettings(Launch launch) {
     return new HealthSettings(launch.options().strictReadiness());
+  }
+
+  @Produces
+  @Singleton
+  BrowserRules browserRules(Launch launch) {
+    return launch.options().browsers();
   }
 
   /**
@@ -168,7 +188,7 @@ public class ServerBeans {
             options.listenAddresses().sockets().stream().map(UnixSocket::address).toList(),
             options.listenAddresses().clients().isEmpty(),
             () -> new InetSocketAddress(http, FrameworkSettings.httpAddress(options).port()));
-    return new EtcdServer(context, limits, health, auth, addresses, tls);
+    return new EtcdServer(context, limits, health, auth, addresses, tls, options.connections());
   }
 
   void close(@Disposes EtcdServer etcd) {

@@ -3,6 +3,8 @@ package dev.kelvin.app.server;
 import dev.kelvin.api.etcd.wire.ClientErrorLog;
 import dev.kelvin.app.options.Options;
 import dev.kelvin.transport.PortTls;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
 /**
@@ -27,6 +29,14 @@ public record TlsOfPorts(PortTls client, PortTls peer) implements AutoCloseable 
       LOG.warn(
           "the peer port accepts the certificates of applications, too; give the nodes a CA of their"
               + " own, or set --peer-cert-allowed-cn or --peer-cert-allowed-hostname");
+    }
+    for (var port :
+        Stream.of(options.clientTls(), options.peerTls()).flatMap(Optional::stream).toList()) {
+      if (!port.plain().isEmpty()) {
+        LOG.warnf(
+            "%s: takes connections without TLS in spite of the certificate, because the URL has http://",
+            port.plain());
+      }
     }
     return tls;
   }

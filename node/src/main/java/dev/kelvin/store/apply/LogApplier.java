@@ -370,12 +370,13 @@ final class LogApplier {
       while (events.isValid()) {
         rows.clear();
         for (; events.isValid() && rows.size() < partBytes; events.next()) {
-          var event = RowFormat.event(events.key(), events.value());
+          var row = events.value();
+          var event = RowFormat.event(events.key(), row);
           var version = event.version();
           rows.delete(
               RowFormat.history(
                   RowFormat.historyPrefix(event.key()), version.mod(), version.sub()));
-          rows.deleteEvent(events.key());
+          rows.deleteEvent(events.key(), row.length);
         }
         database.write(rows);
       }

@@ -22,13 +22,16 @@ import java.nio.charset.StandardCharsets;
  */
 public final class CommandCodec {
   /** The newest format version that this release reads. */
-  public static final int CURRENT = 4;
+  public static final int CURRENT = 5;
 
   /** The first format version with users and roles. */
   public static final int USERS = 2;
 
   /** The format version that the members of a cluster with a journal must read. */
   public static final int JOURNAL = 4;
+
+  /** The format version that all members must read before a cluster gets a second learner. */
+  public static final int LEARNERS = 5;
 
   private static final int EXTENSION = 26;
   private static final int HEADER = EXTENSION + 2;

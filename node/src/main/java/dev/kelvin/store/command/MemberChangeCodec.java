@@ -23,6 +23,9 @@ public final class MemberChangeCodec {
   private static final int UPDATE = 6;
   private static final int RECOVER = 7;
 
+  /** Needs members that read {@link CommandCodec#LEARNERS}. */
+  private static final int ADD_WITHIN_LIMIT = 8;
+
   private MemberChangeCodec() {}
 
   public static byte[] encode(MemberChange change) {
@@ -36,8 +39,11 @@ public final class MemberChangeCodec {
           MemberBytes.write(out, found.first());
         }
         case MemberChange.Add add -> {
-          out.writeByte(ADD);
+          out.writeByte(add.maxLearners() == 1 ? ADD : ADD_WITHIN_LIMIT);
           MemberBytes.write(out, add.member());
+          if (add.maxLearners() != 1) {
+            out.writeInt(add.maxLearners());
+          }
         }
         case MemberChange.Promote promote -> {
           out.writeByte(PROMOTE);
@@ -87,6 +93,7 @@ public final class MemberChangeCodec {
           switch (kind) {
             case FOUND -> new MemberChange.Found(in.readLong(), MemberBytes.readMember(in));
             case ADD -> new MemberChange.Add(MemberBytes.readMember(in));
+            case ADD_WITHIN_LIMIT -> new MemberChange.Add(MemberBytes.readMember(in), in.readInt());
             case PROMOTE -> new MemberChange.Promote(in.readLong());
             case REMOVE -> new MemberChange.Remove(in.readLong());
             case UPDATE -> new MemberChange.Update(in.readLong(), MemberBytes.readStrings(in));

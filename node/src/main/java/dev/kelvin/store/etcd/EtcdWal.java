@@ -73,7 +73,7 @@ final class EtcdWal {
     if (log.lastIndex < Math.max(1, appliedIndex)) {
       throw new UnusableFileException(
           database,
-          "cannot be checked, because its log is not in %s, or not all of it. %s"
+          "cannot be checked, because its log is not in %s, or not all of it. If it is elsewhere, give kelvin etcd --wal-dir. Otherwise: %s"
               .formatted(directory, REMEDY));
     }
     if (log.laterWrites) {

@@ -11,8 +11,14 @@ public sealed interface MemberChange {
    * Adds a member, normally as a learner. If a member with the same incarnation (other than 0)
    * exists, the request is a repetition and that member is the result. If somebody has added a
    * member for this address and no node has claimed it yet, the new node claims it.
+   *
+   * @param maxLearners a learner is refused if the cluster has so many already
    */
-  record Add(Member member) implements MemberChange {}
+  record Add(Member member, int maxLearners) implements MemberChange {
+    public Add(Member member) {
+      this(member, 1);
+    }
+  }
 
   /** Makes a learner a voter. */
   record Promote(long id) implements MemberChange {}

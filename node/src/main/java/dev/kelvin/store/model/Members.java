@@ -19,7 +19,7 @@ public final class Members {
   public static Result apply(ClusterState cluster, MemberChange change) {
     return switch (change) {
       case MemberChange.Found found -> found(cluster, found);
-      case MemberChange.Add add -> add(cluster, add.member());
+      case MemberChange.Add add -> add(cluster, add.member(), add.maxLearners());
       case MemberChange.Promote promote -> promote(cluster, promote.id());
       case MemberChange.Remove remove -> remove(cluster, remove.id());
       case MemberChange.Update update -> update(cluster, update);
@@ -38,7 +38,7 @@ public final class Members {
     return done(founded, found.first());
   }
 
-  private static Result add(ClusterState cluster, Member member) {
+  private static Result add(ClusterState cluster, Member member, int maxLearners) {
     if (member.incarnation() != 0) {
       for (var known : cluster.members()) {
         if (known.incarnation() == member.incarnation()) {
@@ -56,7 +56,7 @@ public final class Members {
             : refuse(cluster, ApiError.PEER_URL_EXISTS);
       }
     }
-    if (member.learner() && cluster.members().stream().anyMatch(Member::learner)) {
+    if (member.learner() && cluster.membership().learners().size() >= maxLearners) {
       return refuse(cluster, ApiError.TOO_MANY_LEARNERS);
     }
     var members = new ArrayList<>(cluster.members());

@@ -13,7 +13,6 @@ import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
-import org.rocksdb.CompactionOptionsUniversal;
 import org.rocksdb.CompactionStyle;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
@@ -58,7 +57,8 @@ public class Database {
   private final DBOptions options;
   private final ColumnFamilyOptions rowOptions;
   private final ColumnFamilyOptions eventOptions;
-  private final CompactionOptionsUniversal moving;
+  private final long maxEventMergeBytes;
+  private final KeptEvents kept = new KeptEvents();
   private final WriteOptions noWal = new WriteOptions().setDisableWAL(true);
   private final List<ColumnFamilyHandle> families = new ArrayList<>();
   private final SpaceReclaimer reclaim = new SpaceReclaimer();
@@ -105,12 +105,27 @@ public class Database {
             .setStatsDumpPeriodSec(0)
             .setStatsPersistPeriodSec(0)
             .setAvoidFlushDuringShutdown(!config.automatic());
-    rowOptions = family(config);
-    eventOptions = family(config);
-    // Events are written in the order of their keys, so their files do not overlap. RocksDB can
-    // move such files instead of rewriting them.
-    moving = new CompactionOptionsUniversal().setAllowTrivialMove(true);
-    eventOptions.setCompactionOptionsUniversal(moving);
+    rowOptions =
+        family(config)
+            // Each flushed file spans all keys. Leveled compaction would rewrite most of the next
+            // level after each flush. Universal compaction writes half as much.
+            .setCompactionStyle(CompactionStyle.UNIVERSAL)
+            .setLevel0FileNumCompactionTrigger(8)
+            // New data are soon rewritten by a compaction. Only data in the last level stay long
+            // enough to be worth compressing.
+            .setCompressionType(CompressionType.NO_COMPRESSION)
+            .setBottommostCompressionType(CompressionType.LZ4_COMPRESSION);
+    maxEventMergeBytes = 4 * config.memtableBytes();
+    // Events have the values. Leveled compaction merges a few files at a time, so it needs no room
+    // for a second copy. Events are written in the order of their keys, so most files are only
+    // moved, if all levels compress alike.
+    eventOptions =
+        family(config)
+            .setCompactionStyle(CompactionStyle.LEVEL)
+            .setTargetFileSizeBase(maxEventMergeBytes / 8)
+            .setMaxBytesForLevelBase(maxEventMergeBytes / 2)
+            .setMaxCompactionBytes(maxEventMergeBytes)
+            .setCompressionType(CompressionType.LZ4_COMPRESSION);
     try {
       db = RocksDB.open(options, path, families(rowOptions, eventOptions), families);
     } catch (RocksDBException e) {
@@ -149,15 +164,7 @@ public class Database {
                   ? Math.max(1 << 20, config.memtableBytes() / 2)
                   : config.memtableBytes())
           .setMaxWriteBufferNumber(4)
-          .setLevel0FileNumCompactionTrigger(8)
-          // New data are soon rewritten by a compaction. Only data in the last level stay long
-          // enough to be worth compressing.
-          .setCompressionType(CompressionType.NO_COMPRESSION)
-          .setBottommostCompressionType(CompressionType.LZ4_COMPRESSION)
           .setDisableAutoCompactions(!config.automatic())
-          // Each flushed file spans all keys. Leveled compaction would rewrite most of the next
-          // level after each flush. Universal compaction writes half as much.
-          .setCompactionStyle(CompactionStyle.UNIVERSAL)
           .setTableFormatConfig(table);
       family.setTablePropertiesCollectorFactory(List.of(tombstones));
       return new ColumnFamilyOptions(family);
@@ -239,6 +246,7 @@ public class Database {
   public void write(RowBatch rows) {
     try {
       rows.writeTo(db, noWal);
+      kept.count(rows);
     } catch (RocksDBException e) {
       throw failure(e);
     }
@@ -284,16 +292,36 @@ public class Database {
    *
    * @return false if it ended early
    */
-  public boolean reclaim() {
-    return reclaim.run(db, families);
+  public boolean reclaim(boolean paced) {
+    return reclaim.run(db, families, paced);
   }
 
-  /** Sum of a RocksDB property over the column families. */
-  public long property(String name) {
+  public StoreSizes sizes() {
     try {
-      return db.getAggregatedLongProperty(name);
+      var rows = families.getFirst();
+      long rowMemory = db.getLongProperty(rows, "rocksdb.cur-size-all-mem-tables");
+      long rowBytes = rowMemory + db.getLongProperty(rows, "rocksdb.live-sst-files-size");
+      long keptRows = rowMemory + db.getLongProperty(rows, "rocksdb.estimate-live-data-size");
+      long eventBytes =
+          db.getLongProperty(events(), "rocksdb.cur-size-all-mem-tables")
+              + db.getLongProperty(events(), "rocksdb.live-sst-files-size");
+      long keptEvents = Math.min(eventBytes, kept.fileBytes());
+      return new StoreSizes(
+          rowBytes + eventBytes,
+          Math.min(rowBytes, keptRows) + keptEvents,
+          rowBytes + Math.min(keptEvents, maxEventMergeBytes),
+          rowBytes);
     } catch (RocksDBException e) {
       throw new StoreException(e);
+    }
+  }
+
+  /** Makes {@link #sizes} more exact. Can read from the disk. */
+  public void measure() {
+    try {
+      kept.measure(db, events());
+    } catch (RocksDBException e) {
+      // Until the next try, removed events can count as kept. The scrubber finds a damaged file.
     }
   }
 
@@ -330,7 +358,6 @@ public class Database {
     options.close();
     rowOptions.close();
     eventOptions.close();
-    moving.close();
     tombstones.close();
     bloom.close();
     memtables.close();

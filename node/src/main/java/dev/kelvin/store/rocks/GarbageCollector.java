@@ -96,7 +96,7 @@ public final class GarbageCollector {
           i < events && batch.size() < PIECE_BYTES && iterator.isValid();
           i++, iterator.next()) {
         var row = iterator.key();
-        removed += remove(batch, RowFormat.event(row, head(iterator)));
+        removed += remove(batch, RowFormat.event(row, head(iterator)), options);
         mod = RowFormat.eventMod(row);
         sub = RowFormat.eventSub(row) + 1;
       }
@@ -150,7 +150,8 @@ public final class GarbageCollector {
   }
 
   /** Returns the number of versions that are removed. */
-  private int remove(RowBatch batch, RowFormat.Event event) {
+  private int remove(RowBatch batch, RowFormat.Event event, ReadOptions options)
+      throws RocksDBException {
     int removed = 0;
     var prefix = RowFormat.historyPrefix(event.key());
     var version = event.version();
@@ -158,12 +159,16 @@ public final class GarbageCollector {
     if (event.previousMod() != 0 && version.mod() > done) {
       removed++;
       batch.delete(RowFormat.history(prefix, event.previousMod(), event.previousSub()));
-      batch.deleteEvent(RowFormat.event(event.previousMod(), event.previousSub()));
+      var previous = RowFormat.event(event.previousMod(), event.previousSub());
+      int length = database.db().get(database.events(), options, previous, start);
+      batch.deleteEvent(previous, Math.max(0, length));
     }
     if (version.deleted() && version.mod() < target) {
       removed++;
       batch.delete(RowFormat.history(prefix, version.mod(), version.sub()));
-      batch.deleteEvent(RowFormat.event(version.mod(), version.sub()));
+      batch.deleteEvent(
+          RowFormat.event(version.mod(), version.sub()),
+          RowFormat.EVENT_HEADER + event.key().size());
     }
     return removed;
   }

@@ -51,6 +51,8 @@ public final class RowBatch {
   private final List<Records> tables = List.of(history, attached, others);
   private final List<LongEvent> longEvents = new ArrayList<>();
   private int longEventBytes;
+  private long addedEventBytes;
+  private long deletedEventBytes;
 
   public RowBatch(ColumnFamilyHandle events) {
     this.events = events;
@@ -61,6 +63,8 @@ public final class RowBatch {
     tables.forEach(Records::clear);
     longEvents.clear();
     longEventBytes = 0;
+    addedEventBytes = 0;
+    deletedEventBytes = 0;
   }
 
   public void put(byte[] key, byte[] value) {
@@ -87,6 +91,7 @@ public final class RowBatch {
 
   /** The value of the row is {@code head}, followed by {@code value}. */
   void putEvent(byte[] key, byte[] head, ByteString value) {
+    addedEventBytes += KeptEvents.ROW_OVERHEAD_BYTES + key.length + head.length + value.size();
     if (value.size() < LONG_VALUE_BYTES) {
       others
           .begin(FAMILY_VALUE, key.length + head.length + value.size())
@@ -100,8 +105,9 @@ public final class RowBatch {
     }
   }
 
-  /** Deletes an event that an earlier batch has written. */
-  public void deleteEvent(byte[] key) {
+  /** Deletes an event that an earlier batch has written, and whose row has a value of this size. */
+  public void deleteEvent(byte[] key, int valueBytes) {
+    deletedEventBytes += KeptEvents.ROW_OVERHEAD_BYTES + key.length + valueBytes;
     others.begin(FAMILY_DELETION, key.length).number(eventsId).string(key);
   }
 
@@ -131,6 +137,14 @@ public final class RowBatch {
   /** Returns the size of all rows in bytes. */
   public int size() {
     return encodedBytes() + longEventBytes;
+  }
+
+  long addedEventBytes() {
+    return addedEventBytes;
+  }
+
+  long deletedEventBytes() {
+    return deletedEventBytes;
   }
 
   private int encodedBytes() {

@@ -11,8 +11,8 @@ import org.rocksdb.Status;
 
 /**
  * Rewrites the files of a database without the removed rows, in parallel with reads and writes.
- * Meanwhile RocksDB writes at most {@link #PACE} bytes a second, and flushes have priority. At
- * other times there is no limit.
+ * During a paced run, RocksDB writes at most {@link #PACE} bytes a second, and flushes have
+ * priority. At other times there is no limit.
  */
 final class SpaceReclaimer implements AutoCloseable {
   /** In bytes a second. */
@@ -34,13 +34,13 @@ final class SpaceReclaimer implements AutoCloseable {
   }
 
   /**
-   * Rewrites all files, which can take long. Only one run is possible at a time.
+   * Rewrites the files with removed rows, which can take long. Only one run is possible at a time.
    *
    * @return false if {@link #cancel} ended the run
    * @throws dev.kelvin.store.model.NoSpaceException when the disk has no space for the new files in
    *     addition to the old ones
    */
-  boolean run(RocksDB db, List<ColumnFamilyHandle> families) {
+  boolean run(RocksDB db, List<ColumnFamilyHandle> families, boolean paced) {
     try (var options = new CompactRangeOptions().setExclusiveManualCompaction(false);
         var flush = new FlushOptions().setWaitForFlush(true)) {
       if (!begin(options)) {
@@ -49,7 +49,7 @@ final class SpaceReclaimer implements AutoCloseable {
       try {
         // Some removals are still in memory. No space can be freed before they are on the disk.
         db.flush(flush, families);
-        rate.setBytesPerSecond(PACE);
+        rate.setBytesPerSecond(paced ? PACE : UNBOUNDED);
         for (var family : families) {
           db.compactRange(family, null, null, options);
         }

@@ -221,7 +221,8 @@ class AccessTest {
     var ttl = Duration.ofMinutes(5);
     var jwt = new JwtSettings("HS256", null, secret, ttl);
     try (var authenticator =
-        new Authenticator(new LoginSettings(jwt, ttl, 4), () -> ByteString.EMPTY)) {
+        new Authenticator(
+            new LoginSettings(jwt, ttl, 4), () -> ByteString.EMPTY, System::currentTimeMillis)) {
       var latest = Users.after(auth, Users.changePassword("ann", "new hash"));
       var token = new Received<String>();
       authenticator.token(

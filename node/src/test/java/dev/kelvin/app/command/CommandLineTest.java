@@ -222,6 +222,7 @@ class CommandLineTest {
       case INITIAL_CLUSTER -> "kelvin=http://example.com:1";
       case LISTEN_CACHE, LISTEN_JSON -> "127.0.0.1:1";
       case SINGLE_NODE -> "127.0.0.1";
+      case LOG_ROTATION -> "maxsize=1";
       default -> "http://example.com:1";
     };
   }

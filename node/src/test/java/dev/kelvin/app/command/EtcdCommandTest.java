@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kelvin.api.EtcdVersion;
 import dev.kelvin.app.options.Address;
 import dev.kelvin.app.options.LogFormat;
+import dev.kelvin.app.options.LogTarget;
 import dev.kelvin.app.options.Options;
+import dev.kelvin.config.MembershipRules;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -15,6 +17,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,7 +61,7 @@ class EtcdCommandTest {
     assertEquals(new Address("127.0.0.1", 0), options.listenAddresses().http());
     assertEquals("http://localhost:2379", options.advertisedAddresses().clientUrls().getFirst());
     assertEquals(LogFormat.ETCD, options.logFormat());
-    assertTrue(options.logToStderr());
+    assertTrue(options.logTarget().stderr());
     assertEquals("", parse().warning());
   }
 
@@ -180,7 +184,7 @@ class EtcdCommandTest {
   void theLogCanBeText() {
     var options = options("--log-format=console --log-outputs=stdout --log-level=panic");
     assertEquals(LogFormat.TEXT, options.logFormat());
-    assertFalse(options.logToStderr());
+    assertFalse(options.logTarget().stderr());
     assertEquals("error", options.logLevel());
   }
 
@@ -197,7 +201,7 @@ class EtcdCommandTest {
     assertEquals(7, options.limits().maxTxnOps());
     assertTrue(options.dataDir().endsWith("line.etcd"));
     assertEquals(5, options.watchProgressInterval().toSeconds());
-    assertEquals(1 << 20, options.storage().diskReserveBytes());
+    assertEquals(1 << 20, options.storage().reserve().baseBytes());
   }
 
   @Test
@@ -205,10 +209,9 @@ class EtcdCommandTest {
     environment.put("ETCD_ENABLE_V2", "true");
     environment.put("ETCD_PORT_2379_TCP_ADDR", "10.0.0.1");
     environment.put("ETCD_SNAPSHOT_COUNT", "10000");
-    var parsed =
-        parse("--max-wals=5", "--enable-v2", "--pre-vote=false", "--log-outputs=/var/log/etcd");
+    var parsed = parse("--max-wals=5", "--enable-v2", "--pre-vote=false", "--cors=*");
     assertEquals(
-        "without effect on Kelvin: --enable-v2, --log-outputs, --max-wals, ETCD_ENABLE_V2,"
+        "without effect on Kelvin: --cors, --enable-v2, --max-wals, ETCD_ENABLE_V2,"
             + " ETCD_SNAPSHOT_COUNT",
         parsed.warning());
   }
@@ -272,12 +275,12 @@ class EtcdCommandTest {
         "--client-cert-auth | --client-cert-auth: needs --trusted-ca-file",
         "--peer-crl-file=x | --peer-crl-file: needs --peer-trusted-ca-file",
         "--listen-client-urls=a | --listen-client-urls: must be HOST:PORT",
-        "--discovery-srv=x | --discovery-srv: there is no discovery service here",
+        "--discovery-token=x | --discovery-token: there is no discovery service here",
+        "--discovery-srv=x | --discovery-srv: needs --initial-advertise-peer-urls",
         "--auth-token=jwt | --auth-token: sign-method must be one of",
         "--listen-client-urls=unixs:///a | --listen-client-urls: unixs:// needs --cert-file",
         "--listen-client-urls=unix:// | --listen-client-urls: must name a file",
         "--listen-peer-urls=unix:///a | --listen-peer-urls: must be HOST:PORT",
-        "--host-whitelist=a | --host-whitelist: requests for every host",
         "--initial-cluster=a=http://a:1 | --initial-cluster: must contain this node, as"
             + " default=URL",
         "--initial-cluster-state=old | --initial-cluster-state: must be new or existing",
@@ -345,6 +348,7 @@ class EtcdCommandTest {
         "--initial-cluster=default=http://a:1"
       })
   void aUrlWithoutTlsContradictsACertificate(String flag) {
+    environment.put("KELVIN_ALLOW_HTTP_URLS", "false");
     var name = flag.substring(0, flag.indexOf('='));
     var certificate = name.contains("client-urls") ? "--cert-file" : "--peer-cert-file";
     assertRefused(
@@ -354,6 +358,54 @@ class EtcdCommandTest {
         "--key-file=k",
         "--peer-cert-file=c",
         "--peer-key-file=k");
+  }
+
+  @Test
+  void certificatesForPeersCanComeBeforeTheirUrlsAndOpenNoOtherPort() {
+    var options =
+        options(
+            "--cert-file=c --key-file=k --peer-cert-file=c --peer-key-file=k"
+                + " --listen-peer-urls=http://a:2 --initial-advertise-peer-urls=http://a:2");
+    assertEquals(List.of("http://a:2"), options.advertisedAddresses().peerUrls());
+    assertTrue(options.peerTls().orElseThrow().optional());
+    assertFalse(options.clientTls().orElseThrow().optional());
+  }
+
+  @Test
+  void originsAreReadAsBrowsersSendThemAndNamesOfHostsInviteNobody() {
+    assertEquals(
+        Set.of("https://a", "http://b:443"),
+        options("--cors=https://A:443/,http://b:443").browsers().origins());
+    assertEquals(Set.of(), options("--cors=example.org").browsers().origins());
+  }
+
+  @Test
+  void theLogCanGoToAFileThatIsRotated() {
+    var target =
+        options(
+                "--log-outputs=default,etcd.log --enable-log-rotation"
+                    + " --log-rotation-config-json={\"maxsize\":0,\"maxbackups\":3,\"compress\":true}")
+            .logTarget();
+    var file = Optional.of(Path.of("etcd.log").toAbsolutePath());
+    assertEquals(new LogTarget(true, true, file, new LogTarget.Rotation(100 << 20, 3, 0)), target);
+    assertRefused(
+        "--log-rotation-config-json: must be like {",
+        "--enable-log-rotation",
+        "--log-rotation-config-json={\"maxsize\":1,");
+  }
+
+  @Test
+  void limitsOfConnectionsAndMembersAreTaken() {
+    environment.put("ETCD_GRPC_KEEPALIVE_MIN_TIME", "1s");
+    environment.put("ETCD_EXPERIMENTAL_MAX_LEARNERS", "2");
+    var options =
+        options(
+            "--grpc-keepalive-timeout=-1s --max-concurrent-streams=4294967295"
+                + " --strict-reconfig-check=false");
+    assertEquals(1, options.connections().minPingInterval().toSeconds());
+    assertTrue(options.connections().pingInterval().isZero());
+    assertEquals(8192, options.connections().maxStreams());
+    assertEquals(new MembershipRules(2, false), options.replication().membership());
   }
 
   @Test

@@ -32,6 +32,7 @@ import dev.kelvin.store.scan.CachedDatabase;
 import dev.kelvin.store.scan.DatabaseSource;
 import dev.kelvin.store.scan.LeaseRows;
 import dev.kelvin.store.scan.Source;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -386,7 +387,7 @@ public class RangeCursorTest {
     try (var written = Store.open(FileStoreDirectory.open(dir), config)) {
       var writes = new Feed(written);
       for (int i = keys; i > 0; i--) {
-        writes.run(put("a" + i, "x".repeat(100_000)));
+        writes.run(put("a" + i, new BigInteger(500_000, new Random(i)).toString(32)));
       }
       written.flush();
     }

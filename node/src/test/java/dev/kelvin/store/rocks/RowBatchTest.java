@@ -42,7 +42,7 @@ class RowBatchTest {
       assertNull(db.get(key(-1)));
     }
     batch.clear();
-    IntStream.of(sizes).forEach(size -> batch.deleteEvent(key(size)));
+    IntStream.of(sizes).forEach(size -> batch.deleteEvent(key(size), size));
     database.write(batch);
     for (int size : sizes) {
       assertNull(db.get(database.events(), key(size)));

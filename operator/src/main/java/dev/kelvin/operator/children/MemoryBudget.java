@@ -47,8 +47,11 @@ record MemoryBudget(long heap, long memtable, long cache) {
     }
     long bytes = Quantity.getAmountInBytes(limit).longValue();
     boolean inMemory = effective.storage().ephemeral() == Storage.Ephemeral.Memory;
+    var shares = of(inMemory ? bytes - Math.min(effective.storageBytes(), bytes / 2) : bytes);
+    // A node needs several times its memtables as free disk space.
+    long fitting = Math.max(4 * MIB, effective.storageBytes() / 32);
     return Optional.of(
-        of(inMemory ? bytes - Math.min(effective.storageBytes(), bytes / 2) : bytes));
+        new MemoryBudget(shares.heap, Math.min(shares.memtable, fitting), shares.cache));
   }
 
   /** The environment variables that tell a node its budget. */

@@ -45,12 +45,13 @@ public record NodeSettings(
         @Size(max = 16)
         @Pattern(BYTES)
         String quotaBackendBytes,
-    @JsonPropertyDescription("Size of one file of the Raft log, for example 64MiB (the default).")
+    @JsonPropertyDescription(
+            "Size of one file of the Raft log, for example 64MiB. Default: that, or less on a small volume.")
         @Size(max = 16)
         @Pattern(BYTES)
         String logSegmentSize,
     @JsonPropertyDescription(
-            "Largest size of the Raft log that is kept for members that lag, for example 256MiB (the default).")
+            "Largest size of the Raft log that is kept for members that lag, for example 256MiB. Default: that, or less on a small volume.")
         @Size(max = 16)
         @Pattern(BYTES)
         String logRetentionSize,
@@ -70,7 +71,7 @@ public record NodeSettings(
         @Pattern(BYTES)
         String snapshotRate,
     @JsonPropertyDescription(
-            "Free disk space for deletes and compaction, for example 256MiB (the default). With less, writes that add data are refused.")
+            "Free disk space for deletes and compaction, for example 256MiB. With less, writes that add data are refused. The default follows the volume and the store.")
         @Size(max = 16)
         @Pattern(BYTES)
         String diskReserve,

@@ -31,6 +31,8 @@ class MemoryBudgetTest {
     assertEquals("-Xmx384m", divided.get("JDK_JAVA_OPTIONS"));
     assertEquals("64MiB", divided.get("KELVIN_STORE_MEMTABLE_SIZE"));
     assertEquals("96MiB", divided.get("KELVIN_STORE_CACHE_SIZE"));
+    var small = environment(limited.formatted(", storage: {size: 512Mi}"));
+    assertEquals("16MiB", small.get("KELVIN_STORE_MEMTABLE_SIZE"));
 
     var own =
         environment(

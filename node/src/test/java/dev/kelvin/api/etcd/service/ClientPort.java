@@ -2,6 +2,7 @@ package dev.kelvin.api.etcd.service;
 
 import dev.kelvin.api.RequestHandler;
 import dev.kelvin.api.check.Limits;
+import dev.kelvin.api.etcd.ConnectionSettings;
 import dev.kelvin.api.etcd.EtcdServer;
 import dev.kelvin.api.etcd.ServerAddresses;
 import dev.kelvin.api.etcd.stream.StreamSettings;
@@ -38,7 +39,19 @@ public final class ClientPort implements AutoCloseable {
             new ClusterService(context),
             new LockService(context),
             new ElectionService(context));
-    etcd = new EtcdServer(context, limits, health, auth, addresses, tls);
+    etcd =
+        new EtcdServer(
+            context,
+            limits,
+            health,
+            auth,
+            addresses,
+            tls,
+            new ConnectionSettings(
+                Duration.ofSeconds(5),
+                Duration.ZERO,
+                Duration.ofSeconds(20),
+                ConnectionSettings.MAX_STREAMS));
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     var builder = NettyServerBuilder.forAddress(address);
     server = etcd.build(builder, beans.map(BindableService::bindService).toList()).start();

@@ -1,0 +1,96 @@
+package dev.kelvin.app.logging;
+
+import dev.kelvin.app.options.LogTarget;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Appends lines to a file. A full one is renamed as etcd does it: {@code etcd.log} becomes {@code
+ * etcd-2027-01-31T12-00-00.000.log}. For one thread at a time.
+ */
+@NullMarked
+final class LogFile extends OutputStream {
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("-uuuu-MM-dd'T'HH-mm-ss.SSS").withZone(ZoneOffset.UTC);
+
+  private final Path path;
+  private final LogTarget.Rotation rotation;
+  private final OutputStream console;
+  private final boolean echo;
+  private FileOutputStream file;
+
+  /**
+   * @param console gets the lines that the file does not take
+   * @param echo whether the console gets all lines
+   */
+  LogFile(Path path, LogTarget.Rotation rotation, OutputStream console, boolean echo)
+      throws IOException {
+    this.path = path;
+    this.rotation = rotation;
+    this.console = console;
+    this.echo = echo;
+    file = new FileOutputStream(path.toFile(), true);
+  }
+
+  @Override
+  public void write(int one) throws IOException {
+    write(new byte[] {(byte) one}, 0, 1);
+  }
+
+  @Override
+  public void write(byte[] line, int from, int length) throws IOException {
+    try {
+      if (rotation.maxBytes() > 0 && file.getChannel().size() + length > rotation.maxBytes()) {
+        rotate();
+      }
+      file.write(line, from, length);
+      if (!echo) {
+        return;
+      }
+    } catch (IOException e) {
+      // A full disk is just what somebody will look for in the log.
+    }
+    console.write(line, from, length);
+  }
+
+  private void rotate() throws IOException {
+    var name = path.getFileName().toString();
+    int dot = name.contains(".") ? name.lastIndexOf('.') : name.length();
+    var stem = name.substring(0, dot);
+    var ending = name.substring(dot);
+    var now = Instant.now();
+    if (Files.exists(path)) {
+      Files.move(path, path.resolveSibling(stem + TIME.format(now) + ending));
+    }
+    var full = file;
+    file = new FileOutputStream(path.toFile(), true);
+    full.close();
+    var rotated =
+        Pattern.compile(Pattern.quote(stem) + "-[0-9-]{10}T[0-9.-]{12}" + Pattern.quote(ending));
+    try (var files = Files.list(path.resolveSibling("."))) {
+      int newer = 0;
+      for (var old :
+          files
+              .filter(other -> rotated.matcher(other.getFileName().toString()).matches())
+              .sorted(Comparator.reverseOrder())
+              .toList()) {
+        var age = Duration.between(Files.getLastModifiedTime(old).toInstant(), now);
+        if ((rotation.maxFiles() > 0 && newer >= rotation.maxFiles())
+            || (rotation.maxDays() > 0 && age.toDays() >= rotation.maxDays())) {
+          Files.delete(old);
+        }
+        newer++;
+      }
+    }
+  }
+}

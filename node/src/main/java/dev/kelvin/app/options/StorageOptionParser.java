@@ -1,0 +1,58 @@
+package dev.kelvin.app.options;
+
+import dev.kelvin.config.StorageSettings;
+import dev.kelvin.memory.MemorySizes;
+import dev.kelvin.space.DiskPlan;
+import dev.kelvin.space.DiskReserve;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** Parses the sizes of the log and the store. Those that are not set follow disk and memory. */
+@NullMarked
+final class StorageOptionParser {
+  private static final long MIB = 1 << 20;
+  private static final long GIB = 1 << 30;
+
+  private final OptionParser options;
+  private final long quotaBytes;
+  private final DiskPlan disk;
+
+  StorageOptionParser(OptionParser options) {
+    this.options = options;
+    quotaBytes = options.size(ServerOption.QUOTA_BACKEND_BYTES, 0, 1024 * GIB);
+    disk = DiskPlan.of(options.get(ServerOption.DATA_DIR, OptionParser::path), quotaBytes);
+  }
+
+  long logRetentionBytes() {
+    return options
+        .sizeOrAuto(ServerOption.LOG_RETENTION_SIZE, MIB, 1024 * GIB)
+        .orElse(disk.logBytes());
+  }
+
+  StorageSettings parse(Optional<MemorySizes> givenMemory) {
+    // Whoever sets the heap may have left no room for larger caches.
+    var memory =
+        givenMemory.or(
+            () -> HeapSize.isExplicit() ? Optional.empty() : Optional.of(MemorySizes.detect()));
+    long segment =
+        options.sizeOrAuto(ServerOption.LOG_SEGMENT_SIZE, MIB, GIB).orElse(disk.segmentBytes());
+    long memtable =
+        options
+            .sizeOrAuto(ServerOption.STORE_MEMTABLE_SIZE, MIB, 64 * GIB)
+            .orElse(
+                Math.min(
+                    disk.memtableBytes(), memory.map(MemorySizes::memtableBytes).orElse(64 * MIB)));
+    var reserve = options.sizeOrAuto(ServerOption.DISK_RESERVE, MIB, 1024 * GIB);
+    return new StorageSettings(
+        segment,
+        options
+            .sizeOrAuto(ServerOption.STORE_CACHE_SIZE, MIB, 1024 * GIB)
+            .orElse(memory.map(MemorySizes::blockCacheBytes).orElse(64 * MIB)),
+        memtable,
+        new DiskReserve(reserve.orElse(disk.reserveBytes(segment, memtable)), reserve.isPresent()),
+        quotaBytes,
+        options.get(
+            ServerOption.CLUSTER_FORMAT,
+            text -> text.equals("auto") ? 0 : OptionParser.clusterFormat(text)));
+  }
+}

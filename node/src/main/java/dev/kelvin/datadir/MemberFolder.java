@@ -1,0 +1,82 @@
+package dev.kelvin.datadir;
+
+import dev.kelvin.error.FileErrors;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Decides where in its data directory a node keeps its data. etcd's runbooks wipe, move and replace
+ * the folder {@code member}, so a node in etcd's place keeps everything in there. Data that is in
+ * the directory itself stays where it is.
+ *
+ * @param used whether a new node keeps its data in the folder
+ * @param etcdWal where an etcd that is to be imported has its log, if not in the folder
+ */
+@NullMarked
+public record MemberFolder(boolean used, Optional<Path> etcdWal) {
+  private static final Path OWN = Path.of("member", "kelvin");
+
+  /** Returns where the data of a directory is. Changes nothing. */
+  public static Path locate(Path directory) {
+    return Files.exists(directory.resolve(OWN)) && !hasData(directory)
+        ? directory.resolve(OWN)
+        : directory;
+  }
+
+  private static boolean hasData(Path directory) {
+    return Stream.of(DataDirectory.IDENTITY, "raft", "store", EtcdDirectory.IMPORTED)
+        .anyMatch(name -> Files.exists(directory.resolve(name)));
+  }
+
+  /**
+   * Returns where a node that starts has its data, or will have it.
+   *
+   * @throws StartException if there is data in both places
+   */
+  public Path choose(Path directory) {
+    if (hasData(directory) && Files.exists(directory.resolve(OWN))) {
+      throw new StartException(
+          "%s has the data of one node in member/, and that of another beside it. Move one of them away"
+              .formatted(directory));
+    }
+    return used && !hasData(directory) ? directory.resolve(OWN) : locate(directory);
+  }
+
+  /** Lets an import find the log of etcd where that usually is. An earlier link is replaced. */
+  public void linkWal(Path directory) {
+    var usual = directory.resolve("member/wal");
+    try {
+      if (etcdWal.filter(Files::isDirectory).isPresent()
+          && Files.isDirectory(directory.resolve("member/snap"))
+          && !Files.isDirectory(usual, LinkOption.NOFOLLOW_LINKS)
+          && !(Files.exists(usual) && Files.isSameFile(usual, etcdWal.get()))) {
+        Files.deleteIfExists(usual);
+        Files.createSymbolicLink(usual, etcdWal.get());
+      }
+    } catch (IOException e) {
+      throw new StartException(
+          "cannot link %s to %s: %s".formatted(usual, etcdWal.get(), FileErrors.reason(usual, e)),
+          e);
+    }
+  }
+
+  /**
+   * Puts a file in the place of etcd's folder {@code snap}, if there is none. etcd and earlier
+   * releases of Kelvin then refuse to start, and do not take the directory for an empty one.
+   */
+  public static void guard(Path directory, Path data) {
+    var member = directory.resolve("member");
+    if (!data.equals(directory) && Files.notExists(member.resolve("snap"))) {
+      PrivateFiles.write(
+          member,
+          "snap",
+          "The data of this member is in kelvin/. It needs Kelvin 0.4.0 or later.\n",
+          "an etcd would start empty here");
+    }
+  }
+}

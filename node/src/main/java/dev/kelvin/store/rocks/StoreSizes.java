@@ -1,0 +1,14 @@
+package dev.kelvin.store.rocks;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The disk space of a store. Data in memory count as if they were in files.
+ *
+ * @param totalBytes all files
+ * @param inUseBytes the part that no compaction has removed
+ * @param mergeBytes free space that a merge of files can need
+ * @param deletionBytes further space that the deletion and compaction of all keys can need
+ */
+@NullMarked
+public record StoreSizes(long totalBytes, long inUseBytes, long mergeBytes, long deletionBytes) {}
