@@ -70,7 +70,7 @@ class FullDiskStoreTest {
         assertEquals(before, store.revision());
         assertEquals(KEYS, feed.read(range("k", "l")).getCount());
         disk.free();
-        applyWhenThereIsSpace(feed);
+        whenThereIsSpace(feed::apply);
         var done = (Outcome.Done) feed.outcomes.get(request);
         var answers = ((TxnResponse) done.response()).getResponsesList();
         assertEquals(KEYS, answers.get(1).getResponseRange().getCount());
@@ -83,12 +83,35 @@ class FullDiskStoreTest {
     }
   }
 
+  @Test
+  void flushesThatAreTriedAgainDoNotKeepTheStoreFromRecovering() throws Exception {
+    try (var disk = Tmpfs.mount(dir.resolve("disk"), DISK_MEBIBYTES);
+        var store = Store.open(FileStoreDirectory.open(dir.resolve("disk/store")), SMALL)) {
+      var feed = new Feed(store);
+      // The files overlap, so a merge has to write them again.
+      for (int file = 0; file < 2; file++) {
+        for (int i = 0; i < KEYS; i++) {
+          feed.add(put("k%04d".formatted(i) + LONG, "v"));
+        }
+        feed.apply();
+        store.flush();
+      }
+      disk.fill(0);
+      assertThrows(NoSpaceException.class, () -> store.reclaim(false));
+      disk.free();
+      feed.add(put("later", "v"));
+      whenThereIsSpace(feed::apply);
+      whenThereIsSpace(store::flush);
+      assertEquals(store.applied(), store.durable());
+    }
+  }
+
   /** As the applying thread does: again and again, for RocksDB notices only after a while. */
-  private static void applyWhenThereIsSpace(Feed feed) throws InterruptedException {
+  private static void whenThereIsSpace(Runnable work) throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
     while (true) {
       try {
-        feed.apply();
+        work.run();
         return;
       } catch (NoSpaceException e) {
         assertTrue(System.nanoTime() < deadline, "still no space");

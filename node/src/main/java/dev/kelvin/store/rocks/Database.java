@@ -62,6 +62,7 @@ public class Database {
   private final WriteOptions noWal = new WriteOptions().setDisableWAL(true);
   private final List<ColumnFamilyHandle> families = new ArrayList<>();
   private final SpaceReclaimer reclaim = new SpaceReclaimer();
+  private final FlushGate flushes = new FlushGate();
   private final RocksDB db;
 
   private final AtomicLong uses = new AtomicLong();
@@ -281,10 +282,12 @@ public class Database {
   public void flush() {
     flushDue = false;
     try (var wait = new FlushOptions().setWaitForFlush(true)) {
-      db.flush(wait, families);
-    } catch (RocksDBException e) {
-      throw failure(e);
+      flushes.pass(() -> db.flush(wait, families));
     }
+  }
+
+  public FlushGate flushes() {
+    return flushes;
   }
 
   /**
@@ -293,6 +296,8 @@ public class Database {
    * @return false if it ended early
    */
   public boolean reclaim(boolean paced) {
+    // Some removals are still in memory. No space can be freed before they are on the disk.
+    flush();
     return reclaim.run(db, families, paced);
   }
 

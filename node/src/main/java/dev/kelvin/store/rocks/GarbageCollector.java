@@ -24,6 +24,9 @@ public final class GarbageCollector {
   /** A piece ends when its removals have this size. Each removal contains the whole key. */
   private static final int PIECE_BYTES = 1 << 20;
 
+  /** While a piece reads, the files that merges have replaced stay on the disk. */
+  private static final int PIECE_READ_BYTES = 4 << 20;
+
   private final Database database;
   private final int events;
   private final StoreMeter meter;
@@ -93,7 +96,10 @@ public final class GarbageCollector {
         var iterator = database.db().newIterator(database.events(), options)) {
       iterator.seek(RowFormat.event(nextMod, nextSub));
       for (int i = 0;
-          i < events && batch.size() < PIECE_BYTES && iterator.isValid();
+          i < events
+              && batch.size() < PIECE_BYTES
+              && batch.deletedEventBytes() < PIECE_READ_BYTES
+              && iterator.isValid();
           i++, iterator.next()) {
         var row = iterator.key();
         removed += remove(batch, RowFormat.event(row, head(iterator)), options);

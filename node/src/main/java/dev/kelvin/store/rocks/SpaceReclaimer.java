@@ -3,7 +3,6 @@ package dev.kelvin.store.rocks;
 import java.util.List;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
-import org.rocksdb.FlushOptions;
 import org.rocksdb.RateLimiter;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -41,14 +40,11 @@ final class SpaceReclaimer implements AutoCloseable {
    *     addition to the old ones
    */
   boolean run(RocksDB db, List<ColumnFamilyHandle> families, boolean paced) {
-    try (var options = new CompactRangeOptions().setExclusiveManualCompaction(false);
-        var flush = new FlushOptions().setWaitForFlush(true)) {
+    try (var options = new CompactRangeOptions().setExclusiveManualCompaction(false)) {
       if (!begin(options)) {
         return false;
       }
       try {
-        // Some removals are still in memory. No space can be freed before they are on the disk.
-        db.flush(flush, families);
         rate.setBytesPerSecond(paced ? PACE : UNBOUNDED);
         for (var family : families) {
           db.compactRange(family, null, null, options);

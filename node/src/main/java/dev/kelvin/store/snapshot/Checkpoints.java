@@ -59,9 +59,7 @@ public final class Checkpoints {
 
   private static Meta create(Database database, Env env, String path) {
     try (var checkpoint = Checkpoint.create(database.db())) {
-      checkpoint.createCheckpoint(path);
-    } catch (RocksDBException e) {
-      throw Database.failure(e);
+      database.flushes().pass(() -> checkpoint.createCheckpoint(path));
     }
     return read(env, path);
   }
