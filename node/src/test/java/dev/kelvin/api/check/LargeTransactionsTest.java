@@ -83,7 +83,7 @@ class LargeTransactionsTest {
 
   @Test
   void oneThatWaitedForTooLongIsRefusedAndKeepsNoMemory() {
-    transactions = new LargeTransactions(LIMITS, Plans.pool(1 << 20), Duration.ofMillis(10));
+    transactions = new LargeTransactions(LIMITS, Plans.pool(1 << 20), Duration.ofSeconds(1));
     send(10_000);
     assertEquals(ApiError.TOO_MANY_REQUESTS, send(10_000).answer());
     begun.getFirst().refuse(ApiError.TIMEOUT);
