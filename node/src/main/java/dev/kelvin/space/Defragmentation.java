@@ -2,6 +2,7 @@ package dev.kelvin.space;
 
 import dev.kelvin.store.Store;
 import dev.kelvin.store.model.NoSpaceException;
+import dev.kelvin.task.Cooldown;
 import java.io.IOException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -27,7 +28,7 @@ public final class Defragmentation implements AutoCloseable {
   /** A store with many files is measured less often: it pauses for so many times as long. */
   private static final int MEASURE_PAUSES = 200;
 
-  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final int RETRY_SECONDS = 10;
 
   private final Store store;
   private final DiskSpaceMonitor.Usable usable;
@@ -42,7 +43,7 @@ public final class Defragmentation implements AutoCloseable {
   /** The last compaction whose space a run has returned. */
   private volatile long reclaimedRevision;
 
-  private volatile long nextRunNanos = System.nanoTime();
+  private final Cooldown retry = new Cooldown(RETRY_SECONDS);
   private long nextMeasureNanos = System.nanoTime();
 
   /**
@@ -75,7 +76,7 @@ public final class Defragmentation implements AutoCloseable {
       store.measure();
       nextMeasureNanos = now + Math.max(MEASURE_NANOS, MEASURE_PAUSES * (System.nanoTime() - now));
     }
-    boolean possible = store.physicallyCompacted() > reclaimedRevision && now - nextRunNanos >= 0;
+    boolean possible = store.physicallyCompacted() > reclaimedRevision && retry.isOver();
     if (requested.get() || possible && (tight || wastesTooMuch(roomBytes))) {
       start();
     }
@@ -118,7 +119,7 @@ public final class Defragmentation implements AutoCloseable {
     try {
       // Otherwise the store was closed.
       if (removed && !reclaim(forUser)) {
-        nextRunNanos = System.nanoTime() + RETRY_NANOS;
+        retry.begin();
       }
     } catch (RuntimeException e) {
       // If the store has not failed, it was closed during the run. That is no error.

@@ -1,9 +1,8 @@
 package dev.kelvin.store.rocks;
 
 import dev.kelvin.store.model.NoSpaceException;
-import java.util.concurrent.TimeUnit;
+import dev.kelvin.task.Cooldown;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -13,16 +12,14 @@ import org.rocksdb.RocksDBException;
  */
 @NullMarked
 public final class FlushGate {
-  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(4);
+  private static final int PAUSE_SECONDS = 4;
 
   /** A call of RocksDB that flushes. */
   public interface Flush {
     void run() throws RocksDBException;
   }
 
-  private record Refusal(RocksDBException cause, long nanos) {}
-
-  private volatile @Nullable Refusal last;
+  private final Cooldown pause = new Cooldown(PAUSE_SECONDS);
 
   FlushGate() {}
 
@@ -32,16 +29,15 @@ public final class FlushGate {
    * @throws NoSpaceException if the disk is full, or was so then
    */
   public void pass(Flush flush) {
-    var refusal = last;
-    if (refusal != null && System.nanoTime() - refusal.nanos < PAUSE_NANOS) {
-      throw new NoSpaceException(refusal.cause);
+    if (!pause.isOver()) {
+      throw new NoSpaceException("No space left on device at the last flush of the store");
     }
     try {
       flush.run();
     } catch (RocksDBException e) {
       var failure = Database.failure(e);
       if (failure instanceof NoSpaceException) {
-        last = new Refusal(e, System.nanoTime());
+        pause.begin();
       }
       throw failure;
     }
