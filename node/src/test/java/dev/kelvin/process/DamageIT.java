@@ -12,6 +12,7 @@ import dev.kelvin.proto.care.RemoveRequest;
 import dev.kelvin.proto.care.SetAsideRequest;
 import dev.kelvin.proto.care.State;
 import dev.kelvin.proto.care.StatusRequest;
+import dev.kelvin.store.rocks.Database;
 import dev.kelvin.store.rocks.FileStoreDirectory;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -25,8 +26,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompressionType;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
@@ -76,6 +79,7 @@ class DamageIT {
       node.stop();
       // A check links the tables into a folder that is gone a moment later.
       var tables = FileStoreDirectory.liveDatabase(node.storeDirectory()).orElseThrow();
+      settle(tables);
       for (var suffix : List.of(".sst", ".seg")) {
         var folder = suffix.equals(".sst") ? tables : dir.resolve("n1/raft");
         node.start(OFTEN, WAIT).awaitReady();
@@ -122,20 +126,35 @@ class DamageIT {
     }
   }
 
+  /**
+   * Merges the table of values. RocksDB would do so after the first read, and could replace a
+   * rotten file with a sound one from its cache.
+   */
+  private static void settle(Path database) throws RocksDBException {
+    var families = new ArrayList<ColumnFamilyHandle>();
+    try (var db = open(database, families);
+        var options = new CompactRangeOptions()) {
+      options.setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForce);
+      db.compactRange(families.getLast(), null, null, options);
+    }
+  }
+
   /** Writes another value with right checksums, as a fault of the memory would. */
   private static void changeTheValue(Path database) throws RocksDBException {
-    RocksDB.loadLibrary();
     var families = new ArrayList<ColumnFamilyHandle>();
-    var names =
-        List.of(
-            new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY),
-            new ColumnFamilyDescriptor("events".getBytes(StandardCharsets.US_ASCII)));
-    try (var db = RocksDB.open(database.toString(), names, families);
+    try (var db = open(database, families);
         var events = db.newIterator(families.getLast())) {
       events.seekToFirst();
       var row = events.value();
       row[new String(row, StandardCharsets.ISO_8859_1).indexOf(VALUE)] = 'A';
       db.put(families.getLast(), events.key(), row);
     }
+  }
+
+  private static RocksDB open(Path database, List<ColumnFamilyHandle> families)
+      throws RocksDBException {
+    RocksDB.loadLibrary();
+    var plain = new ColumnFamilyOptions().setCompressionType(CompressionType.NO_COMPRESSION);
+    return RocksDB.open(database.toString(), Database.families(plain, plain), families);
   }
 }
