@@ -6,14 +6,18 @@ import dev.kelvin.bench.cluster.EtcdCluster;
 import dev.kelvin.bench.cluster.KelvinCluster;
 import dev.kelvin.bench.cluster.LocalCluster;
 import dev.kelvin.bench.cluster.Security;
+import dev.kelvin.bench.load.Values;
 import dev.kelvin.bench.load.Watchers;
 import dev.kelvin.bench.report.Machine;
 import dev.kelvin.bench.report.Verdicts;
 import dev.kelvin.bench.scenario.Churn;
 import dev.kelvin.bench.scenario.Comparison;
 import dev.kelvin.bench.scenario.EtcdBenchmark;
+import dev.kelvin.bench.scenario.Founding;
 import dev.kelvin.bench.scenario.KubernetesObjects;
+import dev.kelvin.bench.scenario.LargeKubernetes;
 import dev.kelvin.bench.scenario.LargeRequests;
+import dev.kelvin.bench.scenario.LargeStore;
 import dev.kelvin.bench.scenario.LargeValues;
 import dev.kelvin.bench.scenario.Logins;
 import dev.kelvin.bench.scenario.Million;
@@ -70,6 +74,10 @@ final class CompareCommand {
                   "--sync-delay", "MILLISECONDS", "0", "Added to each fsync. Needs strace."),
               Option.flag("--million", "Also a million keys of 64 B + 1 KiB."),
               Option.flag("--large", "Also requests that touch a million keys."),
+              Section.LARGE_KUBERNETES.option(),
+              Section.LARGE_STORE.option(),
+              Option.value("--gigabytes", "NUMBER", "30", "Size of the values in the large store."),
+              Section.START.option(),
               Section.LARGE.option(),
               Section.LISTS.option(),
               Section.CHURN.option(),
@@ -128,6 +136,9 @@ final class CompareCommand {
         && EtcdCluster.program(Delays.TRACER).isEmpty()) {
       return refuse("no `strace` on the PATH: install it, to delay syncs");
     }
+    if (alone == Section.LARGE_STORE && (given.flag("--tls") || !delays.equals(Delays.NONE))) {
+      return refuse("--only-large-store goes without --tls, --round-trip and --sync-delay");
+    }
     var checkout = KelvinCluster.checkout();
     if (checkout.isEmpty()) {
       return refuse("no bin/kelvin around this jar or the working directory");
@@ -182,6 +193,10 @@ final class CompareCommand {
   private Verdicts compare(Path etcd, Path kelvin, Path data)
       throws IOException, InterruptedException {
     int rounds = Bench.atLeast(given, "--rounds", 1);
+    int gigabytes = Bench.atLeast(given, "--gigabytes", 1);
+    if (alone == Section.LARGE_STORE) {
+      LargeStore.requireSpace(data, gigabytes);
+    }
     var firstWarmUp = given.seconds("--first-warm-up");
     var settings =
         new Comparison.Settings(
@@ -206,8 +221,22 @@ final class CompareCommand {
     out.println(versions);
     out.flush();
     var verdicts = alone == null ? Comparison.run(settings, first, second, out) : new Verdicts();
+    if (alone == Section.START) {
+      Founding.run(first, second, rounds, verdicts, out);
+    }
     first.close();
     second.close();
+    if (alone == Section.LARGE_KUBERNETES) {
+      for (var values : Values.values()) {
+        try (var etcds = found(new EtcdCluster(etcd, data.resolve("etcd-" + values)));
+            var kelvins = found(new KelvinCluster(kelvin, data.resolve("kelvin-" + values)))) {
+          LargeKubernetes.run(values, etcds, kelvins, rounds, verdicts, out);
+        }
+      }
+    }
+    if (alone == Section.LARGE_STORE) {
+      new LargeStore(kelvin, data, gigabytes, verdicts, out).run();
+    }
     if (alone == Section.LARGE || given.flag("--large")) {
       var etcds = found(new EtcdCluster(etcd, data.resolve("etcd-large")));
       var kelvins = found(new KelvinCluster(kelvin, data.resolve("kelvin-large")));

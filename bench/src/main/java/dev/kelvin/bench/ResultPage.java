@@ -26,28 +26,31 @@ record ResultPage(Given given, Delays delays, String versions, Verdicts verdicts
         alone.map(section -> section.title).orElse("Small values")
             + (given.flag("--tls") ? ", with TLS" : "")
             + (delays.equals(Delays.NONE) ? "" : ", round trip " + delays.title());
-    var plot =
-        "plots/" + title.toLowerCase(Locale.ROOT).replace("'", "").replaceAll("\\W+", "-") + ".svg";
-    Files.createDirectories(file.resolveSibling("plots"));
-    Files.writeString(file.resolveSibling(plot), verdicts.plot().svg());
     var section =
         """
         ## %s
         %s
 
-        ![The ratios of the table](%s)
-
-        %s
+        %s%s
         `make bench BENCH="%s"`%s
         """
             .formatted(
                 title,
                 alone.map(each -> each.description).orElseGet(this::description),
-                plot,
+                verdicts.compared() ? plot(file, title) : "",
                 verdicts.results().markdown(),
                 given,
                 conditions(page));
     Files.writeString(file, withSection(page, section));
+  }
+
+  /** Writes the plot, and returns the paragraph that shows it. */
+  private String plot(Path page, String title) throws IOException {
+    var plot =
+        "plots/" + title.toLowerCase(Locale.ROOT).replace("'", "").replaceAll("\\W+", "-") + ".svg";
+    Files.createDirectories(page.resolveSibling("plots"));
+    Files.writeString(page.resolveSibling(plot), verdicts.plot().svg());
+    return "![The ratios of the table](" + plot + ")\n\n";
   }
 
   /** Returns the sections of a page. */

@@ -2,8 +2,11 @@ package dev.kelvin.bench;
 
 import dev.kelvin.bench.scenario.Churn;
 import dev.kelvin.bench.scenario.EtcdBenchmark;
+import dev.kelvin.bench.scenario.Founding;
 import dev.kelvin.bench.scenario.KubernetesObjects;
+import dev.kelvin.bench.scenario.LargeKubernetes;
 import dev.kelvin.bench.scenario.LargeRequests;
+import dev.kelvin.bench.scenario.LargeStore;
 import dev.kelvin.bench.scenario.LargeValues;
 import dev.kelvin.bench.scenario.Logins;
 import dev.kelvin.bench.scenario.TenMillion;
@@ -17,6 +20,12 @@ import java.util.Optional;
 
 /** A measurement that runs alone, and has a section of its own in the page of results. */
 enum Section {
+  LARGE_KUBERNETES(
+      "--only-large-kubernetes",
+      "The load of a large Kubernetes cluster",
+      LargeKubernetes.DESCRIPTION),
+  LARGE_STORE("--only-large-store", "A large store", LargeStore.DESCRIPTION),
+  START("--only-start", "The start", Founding.DESCRIPTION),
   LARGE("--only-large", "Requests that touch a million keys", LargeRequests.DESCRIPTION),
   LISTS("--only-lists", "Lists of a million keys", WholeLists.DESCRIPTION),
   CHURN("--only-churn", "Short ranges after many changes", Churn.DESCRIPTION),

@@ -3,8 +3,10 @@ package dev.kelvin.bench.cluster;
 import dev.kelvin.bench.load.Connections;
 import dev.kelvin.bench.load.Proc;
 import dev.kelvin.checker.process.DelayProxy;
+import dev.kelvin.checker.process.EtcdProcess;
 import dev.kelvin.checker.process.ServerProcess;
 import dev.kelvin.client.Endpoint;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +66,22 @@ public abstract class LocalCluster implements AutoCloseable {
 
   /** Starts three nodes without data. Returns when all of them serve requests. */
   public abstract void found();
+
+  /** As {@link #found}, with all nodes starting at once. */
+  public final void foundTogether() {
+    for (int i = 0; i < NODES; i++) {
+      launch(i, List.of(EtcdProcess.initialCluster(nodes)));
+    }
+    nodes.forEach(ServerProcess::awaitServing);
+  }
+
+  /** Kills the nodes, and deletes their data. */
+  public final void wipe() throws IOException, InterruptedException {
+    for (var node : nodes) {
+      node.kill();
+      node.wipe();
+    }
+  }
 
   /** Starts node {@code i} with the data that it has. */
   public abstract void restart(int i);

@@ -7,12 +7,13 @@ import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntFunction;
 import org.HdrHistogram.AbstractHistogram;
 import org.HdrHistogram.ConcurrentHistogram;
 
 /**
- * Puts small keys at a fixed rate while something else happens. Latency counts from the time when a
- * put was due, so a stall counts for every put that it delays.
+ * Puts keys at a fixed rate while something else happens. Latency counts from the time when a put
+ * was due, so a stall counts for every put that it delays.
  */
 public final class PacedPuts {
   public static final int KEY_LENGTH = 16;
@@ -47,11 +48,19 @@ public final class PacedPuts {
     this.connections = connections;
   }
 
-  /** Puts keys until {@code work} ends, and waits for the answers. */
+  /** Puts small keys until {@code work} ends, and waits for the answers. */
   public static Result run(Connections connections, int perSecond, Work work)
       throws InterruptedException {
+    return run(connections, perSecond, PacedPuts::small, work);
+  }
+
+  /** The same with other puts, which are made from their numbers. */
+  public static Result run(
+      Connections connections, int perSecond, IntFunction<PutRequest.Builder> put, Work work)
+      throws InterruptedException {
     var puts = new PacedPuts(connections);
-    var sender = Thread.ofPlatform().name("bench-puts").daemon().start(() -> puts.send(perSecond));
+    var sender =
+        Thread.ofPlatform().name("bench-puts").daemon().start(() -> puts.send(perSecond, put));
     try {
       work.run();
     } finally {
@@ -63,17 +72,21 @@ public final class PacedPuts {
     return new Result(puts.latency, puts.failed.sum(), puts.gap.longest());
   }
 
-  private void send(int perSecond) {
+  private static PutRequest.Builder small(int number) {
+    var key = ByteString.copyFrom(Template.key(number, KEY_LENGTH));
+    return PutRequest.newBuilder().setKey(key).setValue(key);
+  }
+
+  private void send(int perSecond, IntFunction<PutRequest.Builder> put) {
     var schedule = new Schedule(System.nanoTime(), perSecond);
     for (int i = 0; running; i++) {
       long due = schedule.intended(i);
       Pause.until(due);
       underWay.acquireUninterruptibly();
-      var key = ByteString.copyFrom(Template.key(i, KEY_LENGTH));
       KVGrpc.newStub(connections.get(i))
           .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
           .put(
-              PutRequest.newBuilder().setKey(key).setValue(key).build(),
+              put.apply(i).build(),
               new Answer<>(
                   _ -> {
                     long now = System.nanoTime();

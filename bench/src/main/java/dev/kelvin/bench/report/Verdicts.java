@@ -9,8 +9,10 @@ import java.math.BigDecimal;
 public final class Verdicts {
   private final Table table = new Table("what", "etcd", "Kelvin", "ratio", "target", "holds");
   private final Table results = new Table("what", "etcd", "Kelvin", "ratio");
+  private final Table ofKelvin = new Table("what", "Kelvin");
   private final Plot plot = new Plot();
   private int missed;
+  private boolean compared;
 
   /** Less is better: Kelvin's number may be at most {@code factor} times etcd's. */
   public void atMost(String what, double etcd, double kelvin, double factor, int digits) {
@@ -45,7 +47,12 @@ public final class Verdicts {
 
   /** The same table without the targets, for readers who choose between the systems. */
   public Table results() {
-    return results;
+    return compared ? results : ofKelvin;
+  }
+
+  /** Whether etcd has any number. */
+  public boolean compared() {
+    return compared;
   }
 
   public Plot plot() {
@@ -67,6 +74,8 @@ public final class Verdicts {
       String what, double etcd, double kelvin, int digits, String target, String holds) {
     table.row(what, plain(etcd, digits), plain(kelvin, digits), ratio(etcd, kelvin), target, holds);
     results.row(what, plain(etcd, digits), plain(kelvin, digits), ratio(etcd, kelvin));
+    ofKelvin.row(what, plain(kelvin, digits));
+    compared |= !Double.isNaN(etcd);
     // All numbers but rates are costs.
     plot.add(what, what.contains("per second") ? kelvin / etcd : etcd / kelvin);
   }
