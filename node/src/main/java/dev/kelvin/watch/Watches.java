@@ -30,8 +30,9 @@ import org.jboss.logging.Logger;
  * reads its events from the store in batches, until it has caught up. So nothing is kept for a
  * client beyond what its sink takes.
  *
- * <p>The applying thread only queues its changes. Two loops do the rest: {@link #dispatch} and
- * {@link #catchUp}. Each of them is run by one thread at a time.
+ * <p>The applying thread queues its changes. Two loops do the rest: {@link #dispatch} and {@link
+ * #catchUp}. Each of them is run by one thread at a time. The applying thread dispatches a small
+ * batch itself, because to wake another thread would cost more.
  */
 public final class Watches implements ChangeListener, AutoCloseable {
   private static final Logger LOG = Logger.getLogger("kelvin.watch");
@@ -39,11 +40,20 @@ public final class Watches implements ChangeListener, AutoCloseable {
   /** The memory of a stream comes back a moment after its end, so only some end at once. */
   private static final int MAX_SHED_STREAMS = 100;
 
+  /** The most changes, and watches in all, for which the applying thread dispatches. */
+  private static final int FEW_CHANGES = 8;
+
+  private static final int FEW_WATCHES = 1000;
+
   private final Reader reader;
   private final WatchLimits limits;
   private final ChangeQueue queue;
   private final Semaphore dispatchDue = new Semaphore(0);
   private final Semaphore catchUpDue = new Semaphore(0);
+
+  /** Held by the thread that dispatches. It is free only after {@link #start}. */
+  private final Semaphore dispatchTurn = new Semaphore(0);
+
   private final LongAdder events = new LongAdder();
   final AnswerRoom room;
 
@@ -108,8 +118,22 @@ public final class Watches implements ChangeListener, AutoCloseable {
         }
       }
     }
+    boolean small =
+        changes != null && changes.size() <= FEW_CHANGES && count <= FEW_WATCHES && queue.isEmpty();
     queue.add(changes, revision);
-    dispatchDue.release();
+    if (small && dispatchTurn.tryAcquire()) {
+      dispatchInTurn();
+    } else {
+      dispatchDue.release();
+    }
+  }
+
+  private boolean dispatchInTurn() {
+    try {
+      return !closed && dispatch();
+    } finally {
+      dispatchTurn.release();
+    }
   }
 
   // The two loops.
@@ -365,7 +389,15 @@ public final class Watches implements ChangeListener, AutoCloseable {
    * @param fatal gets the exception if a loop fails
    */
   public void start(Consumer<Throwable> fatal) {
-    run("kelvin-watch", dispatchDue, this::dispatch, fatal);
+    dispatchTurn.release();
+    run(
+        "kelvin-watch",
+        dispatchDue,
+        () -> {
+          dispatchTurn.acquireUninterruptibly();
+          return dispatchInTurn();
+        },
+        fatal);
     run("kelvin-watch-catch-up", catchUpDue, this::catchUp, fatal);
   }
 

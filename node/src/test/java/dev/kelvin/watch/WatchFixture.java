@@ -28,6 +28,7 @@ abstract class WatchFixture {
     final List<Event> events = new ArrayList<>();
     long held;
     int eventOverheadBytes;
+    boolean keepsUp;
     private boolean refused;
 
     Client(Watches watches) {
@@ -55,7 +56,7 @@ abstract class WatchFixture {
 
     @Override
     public boolean events(long watch, long revision, List<Event> told, boolean more) {
-      if (held > 0) {
+      if (held > 0 && !keepsUp) {
         refused = true;
         return false;
       }

@@ -177,6 +177,7 @@ final class DirectResponses {
    *     for the client's flow control window.
    */
   ChannelFuture data(Http2Stream stream, ByteBuf data) {
+    sentSincePing = true;
     var to = context();
     flushSoon();
     return handler.encoder().writeData(to, stream.id(), data, 0, false, to.newPromise());
