@@ -9,6 +9,8 @@ import dev.kelvin.proto.peer.JoinRequest;
 import dev.kelvin.proto.peer.JoinResponse;
 import dev.kelvin.proto.peer.PeerGrpc;
 import dev.kelvin.tls.ChannelSecurity;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
@@ -27,10 +30,14 @@ import org.jboss.logging.Logger;
 public final class Joiner implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger("kelvin.member");
   private static final long ANSWER_SECONDS = 10;
-  private static final long FIRST_PAUSE_MILLIS = 250;
+
+  /** Members that start together soon admit each other. So the first rounds follow quickly. */
+  private static final int QUICK_ROUNDS = 20;
+
+  private static final long QUICK_PAUSE_MILLIS = 100;
 
   /** A node can wait for days until somebody removes the member whose address it has. */
-  private static final long MAX_PAUSE_MILLIS = 1_000;
+  private static final long PAUSE_MILLIS = 1_000;
 
   private final Supplier<JoinRequest> request;
   private final Consumer<JoinResponse> joined;
@@ -38,6 +45,10 @@ public final class Joiner implements AutoCloseable {
   private final PeerChannels channels;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final Map<PeerAddress, String> lastSaid = new HashMap<>();
+
+  /** Kept during the quick rounds, to save handshakes. Later, a name may lead to another node. */
+  private final Map<PeerAddress, ManagedChannel> connections = new HashMap<>();
+
   private List<PeerAddress> members;
   private PeerCredentials credentials;
   private volatile String refusal = "";
@@ -86,14 +97,26 @@ public final class Joiner implements AutoCloseable {
   }
 
   private void run() throws InterruptedException {
-    long pauseMillis = FIRST_PAUSE_MILLIS;
-    while (!askAll() && !stopped.await(pauseMillis, TimeUnit.MILLISECONDS)) {
-      pauseMillis = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
+    try {
+      for (long round = 1; !askAll(); round++) {
+        boolean quick = round < QUICK_ROUNDS;
+        disconnect(channel -> !quick || channel.getState(false) != ConnectivityState.READY);
+        if (stopped.await(quick ? QUICK_PAUSE_MILLIS : PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
+          return;
+        }
+      }
+    } finally {
+      disconnect(_ -> true);
     }
   }
 
+  private void disconnect(Predicate<ManagedChannel> unwanted) {
+    connections.values().stream().filter(unwanted).forEach(ManagedChannel::shutdownNow);
+    connections.values().removeIf(ManagedChannel::isShutdown);
+  }
+
   /** Asks one member after the other. Returns whether this node has joined. */
-  private boolean askAll() throws InterruptedException {
+  private boolean askAll() {
     List<PeerAddress> asked;
     PeerCredentials shown;
     // Credentials must reach only the addresses that came with them.
@@ -122,8 +145,8 @@ public final class Joiner implements AutoCloseable {
     }
   }
 
-  private JoinResponse ask(PeerAddress member, PeerCredentials shown) throws InterruptedException {
-    var channel = channels.to(member).build();
+  private JoinResponse ask(PeerAddress member, PeerCredentials shown) {
+    var channel = connections.computeIfAbsent(member, to -> channels.to(to).build());
     try {
       return shown
           .attachTo(PeerGrpc.newBlockingStub(channel))
@@ -145,9 +168,6 @@ public final class Joiner implements AutoCloseable {
       }
       say(member, refusal + "; asking again");
       return null;
-    } finally {
-      channel.shutdownNow();
-      channel.awaitTermination(1, TimeUnit.SECONDS);
     }
   }
 
