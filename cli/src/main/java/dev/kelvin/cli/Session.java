@@ -1,6 +1,7 @@
 package dev.kelvin.cli;
 
 import com.google.protobuf.MessageLite;
+import dev.kelvin.cli.progress.ProgressLine;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.Credentials;
 import dev.kelvin.client.Endpoint;
@@ -66,6 +67,7 @@ public final class Session implements AutoCloseable {
   private final InputStream in;
   private final OutputStream out;
   private final PrintStream err;
+  private final ProgressLine progress;
   private boolean etcdctl;
   private List<Node> nodes;
   private List<Endpoint> endpoints;
@@ -85,6 +87,7 @@ public final class Session implements AutoCloseable {
     this.in = in;
     this.out = out;
     this.err = err;
+    progress = new ProgressLine(err, Terminal.isThere());
   }
 
   /**
@@ -305,22 +308,18 @@ public final class Session implements AutoCloseable {
 
   /** Prints a message on standard error. */
   public void say(String text) {
+    progress("");
     err.println("kelvin: " + text);
   }
 
-  /**
-   * Shows the progress of a long operation, if standard error is a terminal. Each call replaces the
-   * text of the previous one.
-   */
+  /** As {@link ProgressLine#show}. A message ends the operation, too. */
   public void progress(String text) {
-    if (Terminal.isThere()) {
-      err.print("\r\033[K" + text);
-      err.flush();
-    }
+    progress.show(text);
   }
 
   @Override
   public void close() {
+    progress("");
     if (client != null) {
       client.close();
     }

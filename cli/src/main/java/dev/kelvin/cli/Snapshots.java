@@ -116,6 +116,7 @@ public final class Snapshots {
       throws IOException, Lost {
     long size = 0;
     long said = System.nanoTime();
+    session.progress("Waiting for the snapshot");
     create(part);
     try (var out = new FileOutputStream(part.toFile())) {
       while (true) {

@@ -8,9 +8,13 @@ import dev.kelvin.store.model.Member;
 import dev.kelvin.store.model.NoSpaceException;
 import dev.kelvin.store.snapshot.BadSnapshotFileException;
 import dev.kelvin.store.snapshot.Restoration;
+import dev.kelvin.task.PeriodicTask;
+import java.io.File;
 import java.io.UncheckedIOException;
 import java.util.Optional;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
 /**
@@ -26,6 +30,8 @@ public final class SnapshotRestorer {
    * nanoseconds.
    */
   private static final long PAUSE = TimeUnit.SECONDS.toNanos(10);
+
+  private static final long REPORT_MILLIS = 10_000;
 
   private final ManagedNode node;
   private final DataDirectory directory;
@@ -64,7 +70,15 @@ public final class SnapshotRestorer {
     LOG.infof("founding cluster %016x as member %016x from %s", clusterId, self.id(), from.file());
     directory.clear(self.incarnation());
     Restoration.Result result;
-    try {
+    try (var timer = Executors.newSingleThreadScheduledExecutor()) {
+      PeriodicTask.start(
+          timer,
+          REPORT_MILLIS,
+          "The report of progress",
+          () ->
+              LOG.infof(
+                  "reading a snapshot of %d MiB: the store has %d MiB so far",
+                  bytes(from.file().toFile()) >> 20, bytes(directory.store().toFile()) >> 20));
       result = Storage.restore(directory, settings, clusterId, self, from, rootHash);
     } catch (BadSnapshotFileException | NoSpaceException | UncheckedIOException e) {
       directory.clear(self.incarnation());
@@ -93,6 +107,14 @@ public final class SnapshotRestorer {
           header.revision());
     }
     return self;
+  }
+
+  /** Files that are deleted meanwhile count as empty. */
+  private static long bytes(File file) {
+    var files = file.listFiles();
+    return files == null
+        ? file.length()
+        : Stream.of(files).mapToLong(SnapshotRestorer::bytes).sum();
   }
 
   /** Whether a restoration is in progress. Nothing else may change the node meanwhile. */

@@ -55,7 +55,7 @@ record SnapshotManifest(List<SnapshotFile> files, long bytes) {
     }
   }
 
-  private static long sum(List<SnapshotFile> files) {
+  static long sum(List<SnapshotFile> files) {
     long sum = 0;
     for (var file : files) {
       sum = Math.addExact(sum, file.getSize());

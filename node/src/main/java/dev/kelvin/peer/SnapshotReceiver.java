@@ -5,6 +5,7 @@ import dev.kelvin.proto.peer.FileEnd;
 import dev.kelvin.proto.peer.SnapshotHeld;
 import dev.kelvin.proto.peer.SnapshotPart;
 import dev.kelvin.raft.Message.InstallSnapshot;
+import dev.kelvin.task.Cooldown;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -13,12 +14,16 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
+import org.jboss.logging.Logger;
 
 /**
  * Receives the files of one snapshot, over one or more streams. It writes them, checks each chunk,
  * each file and the whole snapshot against its checksum, and syncs the files. Not thread-safe.
  */
 final class SnapshotReceiver implements AutoCloseable {
+  private static final Logger LOG = Logger.getLogger("kelvin.peer");
+  private static final int REPORT_SECONDS = 10;
+
   /**
    * A file is synced after this many bytes, so that the sync at the end of a large file does not
    * take long.
@@ -34,6 +39,7 @@ final class SnapshotReceiver implements AutoCloseable {
   private final List<Integer> done = new ArrayList<>();
 
   private final CRC32C crc = new CRC32C();
+  private final Cooldown report = new Cooldown(REPORT_SECONDS);
   private FileChannel file;
   private long bytes;
   private long unsynced;
@@ -48,6 +54,7 @@ final class SnapshotReceiver implements AutoCloseable {
     this.message = message;
     this.manifest = manifest;
     this.directory = directory;
+    report.begin();
     Files.createDirectories(directory);
     long room = Files.getFileStore(directory).getUsableSpace();
     if (manifest.bytes() > room) {
@@ -136,6 +143,11 @@ final class SnapshotReceiver implements AutoCloseable {
     if (unsynced >= SYNC_BYTES) {
       file.force(false);
       unsynced = 0;
+    }
+    if (report.isOver()) {
+      report.begin();
+      long received = bytes + SnapshotManifest.sum(manifest.files().subList(0, done.size()));
+      LOG.infof("receiving a snapshot: %d of %d MiB", received >> 20, manifest.bytes() >> 20);
     }
   }
 

@@ -3,7 +3,7 @@ package dev.kelvin.task;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
-/** A pause after a failure, in which the work is not tried again. Thread-safe. */
+/** A pause in which something is not done again, as after a failure. Thread-safe. */
 @NullMarked
 public final class Cooldown {
   private final long nanos;

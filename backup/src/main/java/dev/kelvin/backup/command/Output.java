@@ -46,7 +46,6 @@ final class Output {
 
   /** Prints a line on standard error. */
   void note(String text) {
-    session.progress("");
     session.say(text);
   }
 }

@@ -105,7 +105,6 @@ final class RestoreCommand {
               .filter(id -> !id.equals(timeline.id()))
               .map(HexFormat::fromHexDigitsToLong)
               .toList();
-      context.session().progress("Writing and checking " + file);
       store.save(file, bumped == null ? 0 : bumped, others);
       return context.output().success(result(timeline, point, store, bumped), text);
     }

@@ -15,6 +15,7 @@ import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.proto.history.JournalPosition;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -217,24 +218,23 @@ public record Repository(Target target, Codec codec, WorkDirectory work) {
     }
   }
 
-  /** Decodes a snapshot or a digest into a file. */
-  public void read(StoredObject object, Path decoded) throws IOException {
+  /** Decodes a snapshot or a digest into a stream. */
+  public void read(StoredObject object, OutputStream decoded) throws IOException {
     codec.requireIdentity(object);
     try (var file = work.file()) {
       download(object, file.path());
       verify(object, file.path());
       try (var stored = Files.newInputStream(file.path());
           var in = codec.decode(object, stored)) {
-        Files.copy(in, decoded, StandardCopyOption.REPLACE_EXISTING);
+        in.transferTo(decoded);
       }
     }
   }
 
   public HistoryStatus readDigest(DigestObject digest) throws IOException {
-    try (var file = work.file()) {
-      read(digest, file.path());
-      return HistoryStatus.parseFrom(Files.readAllBytes(file.path()));
-    }
+    var bytes = new ByteArrayOutputStream();
+    read(digest, bytes);
+    return HistoryStatus.parseFrom(bytes.toByteArray());
   }
 
   /**

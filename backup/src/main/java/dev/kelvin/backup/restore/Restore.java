@@ -151,11 +151,11 @@ public final class Restore {
   private RestoredStore restore(BackupObject snapshot, Aim aim) throws IOException {
     RestoredStore store = null;
     try {
-      store = RestoredStore.open(repository, timeline, snapshot);
+      store = RestoredStore.open(repository, timeline, snapshot, progress);
       var goal =
           aim.from(snapshot, store)
               .orElseThrow(() -> snapshot.damaged("has later writes than its name says"));
-      store.advance(chain, goal, progress, faults);
+      store.advance(chain, goal, faults);
       var done = store;
       store = null;
       return done;

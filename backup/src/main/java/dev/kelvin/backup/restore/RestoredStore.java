@@ -4,6 +4,7 @@ import static dev.kelvin.store.model.JournalPositions.isBefore;
 
 import dev.kelvin.backup.AtomicFile;
 import dev.kelvin.backup.BackupException;
+import dev.kelvin.backup.ProgressStream;
 import dev.kelvin.backup.Reason;
 import dev.kelvin.backup.WorkDirectory;
 import dev.kelvin.backup.repository.BackupObject;
@@ -21,6 +22,7 @@ import dev.kelvin.proto.history.Mark;
 import dev.kelvin.store.SnapshotReplay;
 import dev.kelvin.store.snapshot.BadSnapshotFileException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -37,6 +39,7 @@ public final class RestoredStore implements AutoCloseable {
   private final BackupObject snapshot;
   private final WorkDirectory.Temporary directory;
   private final SnapshotReplay replay;
+  private final Consumer<String> progress;
   private Goal goal;
 
   /** The first mark that includes the goal, or else the last one so far. */
@@ -53,7 +56,9 @@ public final class RestoredStore implements AutoCloseable {
       Timeline timeline,
       BackupObject snapshot,
       WorkDirectory.Temporary directory,
-      SnapshotReplay replay) {
+      SnapshotReplay replay,
+      Consumer<String> progress) {
+    this.progress = progress;
     this.repository = repository;
     this.timeline = timeline;
     this.snapshot = snapshot;
@@ -63,14 +68,20 @@ public final class RestoredStore implements AutoCloseable {
     mark = timeline.markOf(snapshot);
   }
 
-  static RestoredStore open(Repository repository, Timeline timeline, BackupObject snapshot)
+  static RestoredStore open(
+      Repository repository, Timeline timeline, BackupObject snapshot, Consumer<String> progress)
       throws IOException {
     var directory = repository.work().directory();
     RestoredStore store;
     try (var file = repository.work().file()) {
-      repository.read(snapshot, file.path());
+      try (var out = Files.newOutputStream(file.path())) {
+        repository.read(
+            snapshot,
+            new ProgressStream(out, size -> progress.accept("Unpacking the snapshot: " + size)));
+      }
+      progress.accept("Opening the snapshot");
       var replay = SnapshotReplay.open(file.path(), directory.path());
-      store = new RestoredStore(repository, timeline, snapshot, directory, replay);
+      store = new RestoredStore(repository, timeline, snapshot, directory, replay, progress);
     } catch (IOException | RuntimeException e) {
       directory.close();
       throw e;
@@ -101,8 +112,7 @@ public final class RestoredStore implements AutoCloseable {
   }
 
   /** Applies changes, and compares the store with the last digest of the cluster on the way. */
-  void advance(Chain chain, Goal end, Consumer<String> progress, Consumer<String> faults)
-      throws IOException {
+  void advance(Chain chain, Goal end, Consumer<String> faults) throws IOException {
     goal = end;
     witness = lastWitness(faults);
     var lineage = lineage();
@@ -110,10 +120,10 @@ public final class RestoredStore implements AutoCloseable {
       compare(witness, lineage);
     }
     boolean there = !isBefore(replay.position(), goal.limit());
-    chain.read(replay.position(), lineage, page -> !there && apply(page, progress));
+    chain.read(replay.position(), lineage, page -> !there && apply(page));
   }
 
-  private boolean apply(ChangesResponse page, Consumer<String> progress) {
+  private boolean apply(ChangesResponse page) {
     var live = witness;
     if (live != null && !isBefore(page.getThrough(), live.getNow().getPosition())) {
       var position = live.getNow().getPosition();
@@ -172,6 +182,7 @@ public final class RestoredStore implements AutoCloseable {
     witness = null;
     var there = Lineage.newBuilder().setMarkTimeMillis(live.getLastMarkTimeMillis()).build();
     if (replay.reached().equals(live.getNow().getPosition()) && !Lineages.differ(here, there)) {
+      progress.accept("Comparing all keys with the digest of the cluster");
       Comparison.require("the restore", replay.reader().digest(), "the cluster", live);
       compared = live;
     }
@@ -201,6 +212,7 @@ public final class RestoredStore implements AutoCloseable {
    * @param bumpedRevision and {@code replacedIds} as for {@link SnapshotReplay#finish}
    */
   public void save(Path file, long bumpedRevision, List<Long> replacedIds) throws IOException {
+    progress.accept("Reading all keys for a digest");
     var state =
         compared != null && compared.getNow().getPosition().equals(replay.reached())
             ? compared
@@ -211,8 +223,11 @@ public final class RestoredStore implements AutoCloseable {
     replay.finish(bumpedRevision, replacedIds);
     AtomicFile.write(
         file,
-        replay::save,
+        out ->
+            replay.save(
+                new ProgressStream(out, size -> progress.accept("Writing the file: " + size))),
         part -> {
+          progress.accept("Founding a store from the file, and comparing all keys");
           close();
           try (var founded = repository.work().directory()) {
             Comparison.require(

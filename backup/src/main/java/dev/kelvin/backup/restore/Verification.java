@@ -64,7 +64,6 @@ public record Verification(List<String> faults, boolean restored, Optional<Long>
     Optional<Long> compared = Optional.empty();
     try (var store = Restore.run(repository, timeline, Optional.empty(), progress, faults::add);
         var file = repository.work().file()) {
-      progress.accept("Founding a store from the restored file");
       store.save(file.path(), 0, List.of());
       restored = true;
       compared = store.comparedRevision();

@@ -182,6 +182,7 @@ public final class Cluster implements AutoCloseable {
       throws IOException {
     HistoryStatus state = null;
     long receivedMillis = 0;
+    progress.accept("Waiting while the member reads all keys for its digest");
     try (var out = Files.newOutputStream(file);
         var exchange =
             least.getClusterFormat() == EARLIER_RELEASE
@@ -201,6 +202,7 @@ public final class Cluster implements AutoCloseable {
       }
     }
     snapshotsReceived++;
+    progress.accept("Checking the snapshot");
     var header = SnapshotFile.check(file).header();
     if (state == null) {
       state = earlierStatus(header.cluster(), header.revision(), header.savedAt());

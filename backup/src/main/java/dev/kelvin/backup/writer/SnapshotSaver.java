@@ -1,6 +1,7 @@
 package dev.kelvin.backup.writer;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import dev.kelvin.backup.ProgressStream;
 import dev.kelvin.backup.repository.BackupObject;
 import dev.kelvin.backup.repository.BackupObject.Kind;
 import dev.kelvin.backup.repository.Descent;
@@ -51,13 +52,17 @@ public record SnapshotSaver(Repository repository, Cluster cluster, Consumer<Str
       if (state.hasDigest() && (timeline.objects().isEmpty() || state.hasProvenance())) {
         Descent.of(state).write(repository, id);
       }
-      progress.accept("Compressing and uploading " + Bytes.size(Files.size(file.path())));
+      var total = Bytes.size(Files.size(file.path()));
       var snapshot =
           repository.write(
               id,
               Kind.SNAPSHOT,
               out -> {
-                Files.copy(file.path(), out);
+                Files.copy(
+                    file.path(),
+                    new ProgressStream(
+                        out, size -> progress.accept("Compressing: " + size + " of " + total)));
+                progress.accept("Uploading");
                 return Extent.at(state.getNow());
               });
       return new Saved(

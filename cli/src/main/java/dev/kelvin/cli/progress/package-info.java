@@ -1,0 +1,2 @@
+/** How long commands show that they advance. */
+package dev.kelvin.cli.progress;
