@@ -88,6 +88,11 @@ final class MeteredStateMachine implements StateMachine {
   }
 
   @Override
+  public long unflushedBytes() {
+    return stateMachine.unflushedBytes();
+  }
+
+  @Override
   public void flush() {
     long begin = System.nanoTime();
     stateMachine.flush();

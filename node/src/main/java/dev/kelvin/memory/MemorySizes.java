@@ -1,6 +1,7 @@
 package dev.kelvin.memory;
 
 import com.sun.management.OperatingSystemMXBean;
+import dev.kelvin.sizing.MemoryShares;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -8,26 +9,23 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
-/**
- * Divides the memory of a node's process, with the same shares as the operator. The rest is for
- * buffers, code and threads.
- *
- * @param totalBytes the memory that the node may use
- */
-public record MemorySizes(long totalBytes) {
+/** Finds out how much memory a node may use. */
+public final class MemorySizes {
   private static final long MIB = 1 << 20;
 
+  private MemorySizes() {}
+
   /** The sizes for the container or the machine of this process. */
-  public static MemorySizes detect() {
+  public static MemoryShares detect() {
     long visible =
         ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getTotalMemorySize();
     return of(visible, machineBytes().orElse(visible));
   }
 
   /** A node has the limit of its container for itself, but shares a machine with others. */
-  static MemorySizes of(long visibleBytes, long machineBytes) {
+  static MemoryShares of(long visibleBytes, long machineBytes) {
     boolean limited = visibleBytes < machineBytes - MIB;
-    return new MemorySizes(
+    return new MemoryShares(
         limited
             ? visibleBytes
             : Math.min(visibleBytes, Math.clamp(visibleBytes / 8, 1024 * MIB, 8192 * MIB)));
@@ -44,18 +42,5 @@ public record MemorySizes(long totalBytes) {
     } catch (IOException notLinux) {
       return OptionalLong.empty();
     }
-  }
-
-  /** At 32 GiB, references would double in size, and the AOT cache would not fit the JVM. */
-  public long heapBytes() {
-    return Math.clamp(totalBytes * 3 / 8, 96 * MIB, 30 * 1024 * MIB);
-  }
-
-  public long blockCacheBytes() {
-    return Math.max(16 * MIB, totalBytes / 8 - 32 * MIB);
-  }
-
-  public long memtableBytes() {
-    return Math.clamp(totalBytes / 16, 16 * MIB, 256 * MIB);
   }
 }

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -27,6 +28,8 @@ final class BackgroundLoop {
   /** What a node with little disk space keeps of its log: the newest segment, and a whole one. */
   private static final int TIGHT_SEGMENTS = 2;
 
+  private static final long NO_TRIM = Long.MAX_VALUE;
+
   private record Send(long to, long term) {}
 
   private final ReplicaConfig config;
@@ -38,7 +41,9 @@ final class BackgroundLoop {
   private final Supplier<List<RaftStatus.Peer>> followers;
   private final SpscUnboundedArrayQueue<Send> sends = new SpscUnboundedArrayQueue<>(16);
   private final AtomicBoolean logGrown = new AtomicBoolean();
-  private final AtomicBoolean trimWanted = new AtomicBoolean();
+
+  /** The unflushed bytes above which one flush is wanted. */
+  private final AtomicLong trimBytes = new AtomicLong(NO_TRIM);
 
   /**
    * The members that need a snapshot, and the term in which each snapshot was requested. Used only
@@ -51,8 +56,7 @@ final class BackgroundLoop {
 
   /**
    * By member, the index of its last snapshot. The log keeps the entries after this index while the
-   * snapshot is being sent, and then until {@link #release}, so that the member can catch up. Both
-   * periods are bounded.
+   * snapshot is being sent, and then until {@link #release}, so that the member can catch up.
    */
   private final Map<Long, Long> held = new ConcurrentHashMap<>();
 
@@ -133,8 +137,8 @@ final class BackgroundLoop {
   }
 
   /** As {@link RaftReplica#trimMemory}. */
-  void trimMemory() {
-    trimWanted.set(true);
+  void trimMemory(long keptBytes) {
+    trimBytes.accumulateAndGet(keptBytes, Math::min);
     wakeup.wake();
   }
 
@@ -143,7 +147,7 @@ final class BackgroundLoop {
         || (!snapshotSpace.on() && nextReceiver().isPresent())
         || (!space.on()
             && (logGrown.get()
-                || trimWanted.get()
+                || trimBytes.get() != NO_TRIM
                 || spareDue()
                 || stateMachine.hasHousekeeping()
                 || reclaims()));
@@ -208,7 +212,8 @@ final class BackgroundLoop {
       tidied = false;
       return true;
     }
-    if (trimWanted.getAndSet(false) && !space.isShort()) {
+    long keptBytes = trimBytes.getAndSet(NO_TRIM);
+    if (keptBytes != NO_TRIM && !space.isShort() && stateMachine.unflushedBytes() > keptBytes) {
       stateMachine.flush();
       return true;
     }
@@ -264,6 +269,11 @@ final class BackgroundLoop {
     // moment keeps its index.
     held.computeIfPresent(member, (to, index) -> onTheWay.contains(to) ? index : null);
     stuckBytes = 0;
+  }
+
+  /** The log need not be kept for what a member has by now. Any thread may call this. */
+  void advance(RaftStatus.Peer peer) {
+    held.computeIfPresent(peer.member(), (_, index) -> Math.max(index, peer.match()));
   }
 
   private void cutLog() {

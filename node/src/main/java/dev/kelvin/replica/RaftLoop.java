@@ -325,7 +325,7 @@ final class RaftLoop {
         freeStalledReads();
       }
       sendSnapshots(status);
-      sentSnapshots.releaseWhoCaughtUp(status, now, background::release);
+      sentSnapshots.releaseWhoCaughtUp(status, now, background::advance, background::release);
     }
   }
 

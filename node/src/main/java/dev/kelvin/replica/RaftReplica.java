@@ -356,10 +356,10 @@ public final class RaftReplica implements Replica, Transport.Receiver {
 
   /**
    * Has the state machine flushed in the background, which frees the memory of its latest changes.
-   * Does nothing if the disk is short of space.
+   * Does nothing if they take at most {@code keptBytes}, or if the disk is short of space.
    */
-  public void trimMemory() {
-    background.trimMemory();
+  public void trimMemory(long keptBytes) {
+    background.trimMemory(keptBytes);
   }
 
   /** Must be called once for every 10 ms, before the next {@link #raftStep}. */

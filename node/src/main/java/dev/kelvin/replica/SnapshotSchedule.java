@@ -4,6 +4,7 @@ import dev.kelvin.raft.RaftStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -15,9 +16,9 @@ import java.util.function.LongConsumer;
  * doubles with each failure in a row, because every snapshot costs a flush and the transfer of all
  * data.
  *
- * <p>After a snapshot was sent, the log is kept until the member has caught up, or for a bounded
- * time. Otherwise the log could be truncated past the snapshot while the member installs it. Then
- * the member would need another snapshot, and this could repeat forever.
+ * <p>After a snapshot was sent, the log is kept until the member has caught up, or has not gained
+ * on the leader for some time. Otherwise the log could be truncated past the snapshot while the
+ * member installs it. Then the member would need another snapshot, and this could repeat forever.
  */
 final class SnapshotSchedule {
   /** In ticks of 10 ms, like the next two constants. */
@@ -26,16 +27,14 @@ final class SnapshotSchedule {
   private static final long MAX_WAIT = 3000;
   private static final long MAX_CATCH_UP = 3000;
 
-  /** A member has caught up when it is at most this many entries behind the leader's last entry. */
-  private static final long CLOSE = 1000;
-
   /**
    * The last snapshot that was sent to a member. If it failed, the next one waits for {@code pause}
    * ticks.
    */
   private record Attempt(long term, long index, long pause) {}
 
-  private record CatchingUp(long term, long until) {}
+  /** By the tick {@code until}, the member must lack fewer entries than {@code lag}. */
+  private record CatchingUp(long term, long until, long lag) {}
 
   /** By member, the tick at which its next snapshot is due. */
   private final Map<Long, Long> due = new HashMap<>();
@@ -68,7 +67,8 @@ final class SnapshotSchedule {
     long pause = last == null ? FIRST_WAIT : Math.min(2 * last.pause, MAX_WAIT);
     attempts.put(sent.to(), new Attempt(sent.term(), sent.snapshot().index(), pause));
     long until = sent.success() ? now + MAX_CATCH_UP : now;
-    catchingUp.put(sent.to(), new CatchingUp(sent.term(), until));
+    catchingUp.put(
+        sent.to(), new CatchingUp(sent.term(), until, sent.success() ? Long.MAX_VALUE : 0));
   }
 
   /**
@@ -92,26 +92,32 @@ final class SnapshotSchedule {
 
   /**
    * @param status current status of this replica
+   * @param advance called with each member that is catching up
    * @param release called with each member for which the log no longer has to be kept
    */
-  void releaseWhoCaughtUp(RaftStatus status, long now, LongConsumer release) {
-    catchingUp
-        .entrySet()
-        .removeIf(
-            member -> {
-              var over = member.getValue();
-              if (over.term == status.term()
-                  && now < over.until
-                  && !caughtUp(status, member.getKey())) {
-                return false;
-              }
-              release.accept(member.getKey());
-              return true;
-            });
+  void releaseWhoCaughtUp(
+      RaftStatus status, long now, Consumer<RaftStatus.Peer> advance, LongConsumer release) {
+    for (long member : List.copyOf(catchingUp.keySet())) {
+      status.peers().stream()
+          .filter(peer -> peer.member() == member && catchesUp(peer, status, now))
+          .findAny()
+          .ifPresentOrElse(
+              advance,
+              () -> {
+                catchingUp.remove(member);
+                release.accept(member);
+              });
+    }
   }
 
-  private static boolean caughtUp(RaftStatus status, long member) {
-    return status.peers().stream()
-        .noneMatch(peer -> peer.member() == member && peer.match() + CLOSE < status.lastIndex());
+  private boolean catchesUp(RaftStatus.Peer peer, RaftStatus status, long now) {
+    var state = catchingUp.get(peer.member());
+    long lag = status.lastIndex() - peer.match();
+    if (now >= state.until && lag < state.lag && peer.active()) {
+      state = new CatchingUp(state.term, now + MAX_CATCH_UP, lag);
+      catchingUp.put(peer.member(), state);
+    }
+    // Even a few entries can be larger than what the log would keep.
+    return state.term == status.term() && now < state.until && lag > 0;
   }
 }

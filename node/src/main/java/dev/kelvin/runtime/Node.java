@@ -47,10 +47,10 @@ public interface Node {
   void defragment();
 
   /**
-   * Frees the memory in which the store holds its latest changes, in the background. Does nothing
-   * while no member runs on this node.
+   * Frees the memory in which the store holds its latest changes, in the background, if they take
+   * more than {@code keptBytes}. Does nothing while no member runs on this node.
    */
-  void trimMemory();
+  void trimMemory(long keptBytes);
 
   /** Changes the members of the cluster, whichever node leads. */
   MemberChanges changes();

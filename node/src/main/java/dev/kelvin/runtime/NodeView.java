@@ -218,8 +218,8 @@ abstract class NodeView implements Node, ManagedNode {
   }
 
   @Override
-  public void trimMemory() {
-    group().ifPresent(group -> group.replica().trimMemory());
+  public void trimMemory(long keptBytes) {
+    group().ifPresent(group -> group.replica().trimMemory(keptBytes));
   }
 
   @Override

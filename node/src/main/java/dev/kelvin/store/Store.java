@@ -344,6 +344,11 @@ public final class Store implements StateMachine, Reader {
   }
 
   @Override
+  public long unflushedBytes() {
+    return sizes().unflushedBytes();
+  }
+
+  @Override
   public void flush() {
     use(
         state -> {

@@ -116,7 +116,7 @@ public final class FakeNode implements Node {
   }
 
   @Override
-  public void trimMemory() {
+  public void trimMemory(long keptBytes) {
     throw new AssertionError("no server trims memory");
   }
 

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kelvin.sizing.MemoryShares;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -108,5 +111,24 @@ class MemoryPlanTest {
     assertEquals(new ThreadCounts(1, 4, 2), ThreadCounts.of(1, 3L << 30));
     assertEquals(new ThreadCounts(8, 16, 8), ThreadCounts.of(32, 3L << 30));
     assertEquals(new ThreadCounts(2, 4, 2), ThreadCounts.of(32, 192 << 20));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"512", "4096", "65536"})
+  void aJvmTakesTheHeapThatTheOperatorWouldGiveIt(long limitMib) throws IOException {
+    var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    var jvm =
+        new ProcessBuilder(
+                java,
+                "@src/main/jvm/jvm.options",
+                "-XX:MaxRAM=" + limitMib + "m",
+                "-XX:+PrintCommandLineFlags",
+                "--version")
+            .start();
+    try (var output = jvm.inputReader()) {
+      var flags = output.readAllAsString();
+      long heapBytes = new MemoryShares(limitMib << 20).defaultHeapBytes();
+      assertTrue(flags.contains("-XX:MaxHeapSize=" + heapBytes + " "), flags);
+    }
   }
 }

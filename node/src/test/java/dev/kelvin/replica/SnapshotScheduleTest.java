@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kelvin.raft.Membership;
 import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.raft.SnapshotMeta;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +17,10 @@ class SnapshotScheduleTest {
   private final SnapshotSchedule snapshots = new SnapshotSchedule();
 
   private static RaftStatus status(long term, long match, RaftStatus.State state) {
+    return status(term, match, state, 500);
+  }
+
+  private static RaftStatus status(long term, long match, RaftStatus.State state, long lastIndex) {
     var peer = new RaftStatus.Peer(2, false, match, match + 1, state, true);
     return new RaftStatus(
         1,
@@ -25,7 +30,7 @@ class SnapshotScheduleTest {
         500,
         500,
         400,
-        500,
+        lastIndex,
         Membership.of(List.of(1L, 2L), List.of()),
         0,
         List.of(peer),
@@ -75,5 +80,29 @@ class SnapshotScheduleTest {
     snapshots.ask(2, BEHIND, 0);
     assertEquals(List.of(), snapshots.takeDue(status(3, 450, RaftStatus.State.REPLICATE), 0));
     assertEquals(List.of(), snapshots.takeDue(BEHIND, HOUR));
+  }
+
+  /** Returns the seconds for which the log is kept for a member that lacks 100,000 entries. */
+  private int keptSeconds(int gainPerSecond) {
+    snapshots.add(
+        new LoopMessage.SnapshotSent(2, 3, new SnapshotMeta(450, 3, BEHIND.membership()), true), 0);
+    var released = new ArrayList<Long>();
+    int second = 0;
+    while (released.isEmpty() && ++second < 3600) {
+      var status =
+          status(
+              3,
+              450 + (200L + gainPerSecond) * second,
+              RaftStatus.State.REPLICATE,
+              100_450 + 200L * second);
+      snapshots.releaseWhoCaughtUp(status, 100L * second, _ -> {}, released::add);
+    }
+    return second;
+  }
+
+  @Test
+  void theLogIsKeptUpToTheLastEntryWhileAMemberGainsOnTheLeader() {
+    assertEquals(1000, keptSeconds(100));
+    assertEquals(60, keptSeconds(-1));
   }
 }

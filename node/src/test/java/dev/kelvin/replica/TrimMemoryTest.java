@@ -33,8 +33,9 @@ class TrimMemoryTest {
   @Test
   void theStoreIsFlushedOnceForEachRequest() {
     put("a");
+    replica.trimMemory(32 << 20);
     assertEquals(0, durableAfterWork());
-    replica.trimMemory();
+    replica.trimMemory(0);
     assertEquals(1, durableAfterWork());
     put("b");
     assertEquals(1, durableAfterWork());
@@ -44,7 +45,7 @@ class TrimMemoryTest {
   void aFlushDoesNotTakeTheLastSpaceOfTheDisk() {
     put("a");
     replica.space().belowReserve(true);
-    replica.trimMemory();
+    replica.trimMemory(0);
     assertEquals(0, durableAfterWork());
   }
 }

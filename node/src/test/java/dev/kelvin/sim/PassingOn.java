@@ -42,6 +42,11 @@ abstract class PassingOn implements StateMachine {
   }
 
   @Override
+  public long unflushedBytes() {
+    return inner.unflushedBytes();
+  }
+
+  @Override
   public void flush() {
     inner.flush();
   }

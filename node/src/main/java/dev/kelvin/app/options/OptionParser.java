@@ -6,7 +6,7 @@ import dev.kelvin.config.DamageSettings;
 import dev.kelvin.config.MembershipRules;
 import dev.kelvin.config.ReplicationSettings;
 import dev.kelvin.datadir.MemberFolder;
-import dev.kelvin.memory.MemorySizes;
+import dev.kelvin.sizing.MemoryShares;
 import dev.kelvin.store.snapshot.Restoration;
 import dev.kelvin.store.snapshot.RevisionBump;
 import java.math.BigInteger;
@@ -273,8 +273,8 @@ public final class OptionParser {
     }
   }
 
-  private Optional<MemorySizes> memory() {
-    return sizeOrAuto(ServerOption.MEMORY, 256 * MIB, 1024 * GIB).map(MemorySizes::new);
+  private Optional<MemoryShares> memory() {
+    return sizeOrAuto(ServerOption.MEMORY, 256 * MIB, 1024 * GIB).map(MemoryShares::new);
   }
 
   Optional<Long> sizeOrAuto(ServerOption setting, long least, long most) {

@@ -11,7 +11,7 @@ import dev.kelvin.config.ReplicationSettings;
 import dev.kelvin.config.StorageSettings;
 import dev.kelvin.datadir.MemberFolder;
 import dev.kelvin.login.LoginSettings;
-import dev.kelvin.memory.MemorySizes;
+import dev.kelvin.sizing.MemoryShares;
 import dev.kelvin.store.snapshot.Restoration;
 import dev.kelvin.transport.TlsSettings;
 import java.nio.file.Path;
@@ -63,7 +63,7 @@ public record Options(
     Limits limits,
     Duration watchProgressInterval,
     AutoCompaction autoCompaction,
-    Optional<MemorySizes> memory,
+    Optional<MemoryShares> memory,
     StorageSettings storage,
     Optional<TlsSettings> clientTls,
     Optional<TlsSettings> peerTls,

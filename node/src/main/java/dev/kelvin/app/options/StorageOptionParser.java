@@ -2,6 +2,7 @@ package dev.kelvin.app.options;
 
 import dev.kelvin.config.StorageSettings;
 import dev.kelvin.memory.MemorySizes;
+import dev.kelvin.sizing.MemoryShares;
 import dev.kelvin.space.DiskPlan;
 import dev.kelvin.space.DiskReserve;
 import java.util.Optional;
@@ -29,7 +30,7 @@ final class StorageOptionParser {
         .orElse(disk.logBytes());
   }
 
-  StorageSettings parse(Optional<MemorySizes> givenMemory) {
+  StorageSettings parse(Optional<MemoryShares> givenMemory) {
     // Whoever sets the heap may have left no room for larger caches.
     var memory =
         givenMemory.or(
@@ -41,13 +42,14 @@ final class StorageOptionParser {
             .sizeOrAuto(ServerOption.STORE_MEMTABLE_SIZE, MIB, 64 * GIB)
             .orElse(
                 Math.min(
-                    disk.memtableBytes(), memory.map(MemorySizes::memtableBytes).orElse(64 * MIB)));
+                    disk.memtableBytes(),
+                    memory.map(MemoryShares::memtableBytes).orElse(64 * MIB)));
     var reserve = options.sizeOrAuto(ServerOption.DISK_RESERVE, MIB, 1024 * GIB);
     return new StorageSettings(
         segment,
         options
             .sizeOrAuto(ServerOption.STORE_CACHE_SIZE, MIB, 1024 * GIB)
-            .orElse(memory.map(MemorySizes::blockCacheBytes).orElse(64 * MIB)),
+            .orElse(memory.map(MemoryShares::blockCacheBytes).orElse(64 * MIB)),
         memtable,
         new DiskReserve(reserve.orElse(disk.reserveBytes(segment, memtable)), reserve.isPresent()),
         quotaBytes,

@@ -34,6 +34,9 @@ final class MemoryTrimmer {
   /** A larger heap is worth it anyway: what kept it large may have become garbage. */
   private static final long MAX_KEPT_BYTES = 128 << 20;
 
+  /** The memtables take more only for the writes of one period. */
+  private static final long KEPT_UNFLUSHED_BYTES = 32 << 20;
+
   private final LongSupplier collections;
   private final LongSupplier heapBytes;
   private final Runnable trimStore;
@@ -61,14 +64,17 @@ final class MemoryTrimmer {
         new MemoryTrimmer(
             MemoryTrimmer::collections,
             Runtime.getRuntime()::totalMemory,
-            node::trimMemory,
+            () -> node.trimMemory(0),
             MemoryTrimmer::collect);
     var thread = Thread.ofPlatform().name("kelvin-memory").daemon().factory();
     PeriodicTask.start(
         Executors.newSingleThreadScheduledExecutor(thread),
         PERIOD_MILLIS,
         "The look at the memory",
-        trimmer::look);
+        () -> {
+          trimmer.look();
+          node.trimMemory(KEPT_UNFLUSHED_BYTES);
+        });
   }
 
   /** Called at the end of each period. */

@@ -65,7 +65,10 @@ public final class OpenStore {
   private final Map<Long, Lease> leases = new ConcurrentHashMap<>();
 
   private final Reservation leaseMemory;
-  private final ReadOptions everywhere = new ReadOptions();
+
+  /** For versions that were replaced. They are seldom read again. */
+  private final ReadOptions once = new ReadOptions().setFillCache(false);
+
   private final ReadOptions memory = new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
 
   /** Held while the cache changes, and when the publication of a batch begins. */
@@ -240,7 +243,7 @@ public final class OpenStore {
         continue;
       }
       var now = meta;
-      var found = now.indexed() ? find(request.getKey(), before) : null;
+      var found = now.indexed() ? find(request.getKey(), before, true) : null;
       if (found == null) {
         return null;
       }
@@ -257,18 +260,18 @@ public final class OpenStore {
     // cache could keep a version that this command has replaced.
     long before = sequence;
     boolean single = Ranges.single(request.getRangeEnd()) && request.getRevision() <= 0;
-    var found = single && meta.indexed() ? find(request.getKey(), before) : null;
+    var found = single && meta.indexed() ? find(request.getKey(), before, false) : null;
     if (found == null) {
       return -1;
     }
-    return found.deleted() ? 0 : request.getKey().size() + found.value().size();
+    return found.deleted() ? 0 : request.getKey().size() + found.valueBytes();
   }
 
   /**
-   * Returns the newest version of a key with its value, or a tombstone if the key does not exist.
-   * Returns null if the version is not in memory, or if a batch came in between.
+   * Returns the newest version of a key, or a tombstone if the key does not exist. Returns null if
+   * the version is not in memory, or if a batch came in between.
    */
-  private Version find(ByteString key, long at) {
+  private Version find(ByteString key, long at, boolean withValue) {
     var known = cache.get(key);
     if (known != null) {
       return known;
@@ -280,6 +283,9 @@ public final class OpenStore {
         found = Version.tombstone(0, 0);
       } else {
         var bare = RowFormat.nowVersion(row);
+        if (!withValue && bare.valueBytes() >= 0) {
+          return bare;
+        }
         var eventKey = RowFormat.event(bare.mod(), bare.sub());
         var event = database.db().get(database.events(), memory, eventKey);
         if (event == null) {
@@ -298,7 +304,7 @@ public final class OpenStore {
       try {
         if (sequence == at) {
           var version = found;
-          cache.change(() -> cache.put(key, version));
+          cache.change(() -> cache.putMissed(key, version));
         }
       } finally {
         publishing.unlock();
@@ -327,7 +333,7 @@ public final class OpenStore {
     }
     try {
       var key = RowFormat.event(mod, sub);
-      var row = database.db().get(database.events(), everywhere, key);
+      var row = database.db().get(database.events(), once, key);
       return row == null ? null : RowFormat.event(key, row);
     } catch (RocksDBException e) {
       throw new StoreException(e);
@@ -408,7 +414,7 @@ public final class OpenStore {
   public void close() {
     leaseMemory.close();
     database.retire();
-    everywhere.close();
+    once.close();
     memory.close();
   }
 }

@@ -86,6 +86,9 @@ public interface StateMachine extends AutoCloseable {
    */
   void flush();
 
+  /** The memory that a {@link #flush} would free. */
+  long unflushedBytes();
+
   /**
    * Creates a consistent copy on disk, in parallel with {@link #apply}.
    *

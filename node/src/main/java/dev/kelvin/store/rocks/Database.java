@@ -107,7 +107,7 @@ public class Database {
             .setStatsPersistPeriodSec(0)
             .setAvoidFlushDuringShutdown(!config.automatic());
     rowOptions =
-        family(config)
+        family(config, List.of(tombstones))
             // Each flushed file spans all keys. Leveled compaction would rewrite most of the next
             // level after each flush. Universal compaction writes half as much.
             .setCompactionStyle(CompactionStyle.UNIVERSAL)
@@ -120,8 +120,10 @@ public class Database {
     // Events have the values. Leveled compaction merges a few files at a time, so it needs no room
     // for a second copy. Events are written in the order of their keys, so most files are only
     // moved, if all levels compress alike.
+    // Their tombstones are spread over all files. To merge them early would rewrite the whole store
+    // after each compaction.
     eventOptions =
-        family(config)
+        family(config, List.of())
             .setCompactionStyle(CompactionStyle.LEVEL)
             .setTargetFileSizeBase(maxEventMergeBytes / 8)
             .setMaxBytesForLevelBase(maxEventMergeBytes / 2)
@@ -139,7 +141,8 @@ public class Database {
    * Options of one column family. They are copied from {@link Options}, which has setters that
    * {@link ColumnFamilyOptions} lacks.
    */
-  private ColumnFamilyOptions family(StoreConfig config) {
+  private ColumnFamilyOptions family(
+      StoreConfig config, List<TablePropertiesCollectorFactory> collectors) {
     var table =
         new BlockBasedTableConfig()
             // RocksDB's default rises with its releases, and older releases cannot read newer
@@ -167,7 +170,7 @@ public class Database {
           .setMaxWriteBufferNumber(4)
           .setDisableAutoCompactions(!config.automatic())
           .setTableFormatConfig(table);
-      family.setTablePropertiesCollectorFactory(List.of(tombstones));
+      family.setTablePropertiesCollectorFactory(collectors);
       return new ColumnFamilyOptions(family);
     }
   }
@@ -307,15 +310,15 @@ public class Database {
       long rowMemory = db.getLongProperty(rows, "rocksdb.cur-size-all-mem-tables");
       long rowBytes = rowMemory + db.getLongProperty(rows, "rocksdb.live-sst-files-size");
       long keptRows = rowMemory + db.getLongProperty(rows, "rocksdb.estimate-live-data-size");
-      long eventBytes =
-          db.getLongProperty(events(), "rocksdb.cur-size-all-mem-tables")
-              + db.getLongProperty(events(), "rocksdb.live-sst-files-size");
+      long eventMemory = db.getLongProperty(events(), "rocksdb.cur-size-all-mem-tables");
+      long eventBytes = eventMemory + db.getLongProperty(events(), "rocksdb.live-sst-files-size");
       long keptEvents = Math.min(eventBytes, kept.fileBytes());
       return new StoreSizes(
           rowBytes + eventBytes,
           Math.min(rowBytes, keptRows) + keptEvents,
           rowBytes + Math.min(keptEvents, maxEventMergeBytes),
-          rowBytes);
+          rowBytes,
+          rowMemory + eventMemory);
     } catch (RocksDBException e) {
       throw new StoreException(e);
     }

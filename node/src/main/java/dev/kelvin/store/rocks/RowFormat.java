@@ -48,6 +48,9 @@ public final class RowFormat {
    */
   private static final int NOW_LENGTH = 40;
 
+  /** Up to 0.3.0, a row of the history ended before the length of the value. */
+  private static final int HISTORY_LENGTH = 29;
+
   private static final byte[] TOMBSTONE = {DELETE};
 
   private RowFormat() {}
@@ -222,11 +225,12 @@ public final class RowFormat {
     if (version.deleted()) {
       return TOMBSTONE;
     }
-    var row = new byte[25];
+    var row = new byte[HISTORY_LENGTH];
     row[0] = PUT;
     LONG.set(row, 1, version.create());
     LONG.set(row, 9, version.version());
     LONG.set(row, 17, version.lease());
+    INT.set(row, 25, version.valueBytes());
     return row;
   }
 
@@ -241,7 +245,8 @@ public final class RowFormat {
             (long) LONG.get(value, 1),
             (long) LONG.get(value, 9),
             (long) LONG.get(value, 17),
-            null);
+            null,
+            value.length < HISTORY_LENGTH ? -1 : (int) INT.get(value, 25));
   }
 
   public static byte[] event(long mod, int sub) {

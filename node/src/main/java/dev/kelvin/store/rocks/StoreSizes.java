@@ -9,6 +9,8 @@ import org.jspecify.annotations.NullMarked;
  * @param inUseBytes the part that no compaction has removed
  * @param mergeBytes free space that a merge of files can need
  * @param deletionBytes further space that the deletion and compaction of all keys can need
+ * @param unflushedBytes the part of the total that is in memory
  */
 @NullMarked
-public record StoreSizes(long totalBytes, long inUseBytes, long mergeBytes, long deletionBytes) {}
+public record StoreSizes(
+    long totalBytes, long inUseBytes, long mergeBytes, long deletionBytes, long unflushedBytes) {}

@@ -224,7 +224,7 @@ public final class DatabaseSource implements Source, AutoCloseable {
     if (version.value() != null) {
       return version;
     }
-    return version.with(RowFormat.eventPayload(events.row(version.mod(), version.sub())));
+    return version.with(RowFormat.eventPayload(events.rowOnce(version)));
   }
 
   @Override

@@ -32,6 +32,9 @@ final class EventLookup implements AutoCloseable {
   /** Most removed events that a step passes. */
   private static final int REMOVED = 64;
 
+  /** From this size on, a value has most of a block for itself. */
+  private static final int LARGE_VALUE_BYTES = 2 << 10;
+
   private final RocksDB db;
   private final ColumnFamilyHandle events;
   private final ReadOptions options;
@@ -72,14 +75,31 @@ final class EventLookup implements AutoCloseable {
     }
   }
 
-  /** As {@link #row}, for several versions. Scattered rows cost a quarter less together. */
+  /**
+   * As {@link #row}, for several versions. Scattered rows cost a quarter less together. Large
+   * values stay out of the block cache: a list reads each of their blocks only once.
+   */
   List<byte[]> rows(List<Version> versions) {
-    if (versions.size() < MIN_BATCH || areNeighbours(versions)) {
+    boolean small =
+        versions.stream().mapToLong(Version::valueBytes).sum()
+            < (long) versions.size() * LARGE_VALUE_BYTES;
+    if (versions.size() < MIN_BATCH || (small && areNeighbours(versions))) {
       return versions.stream().map(version -> row(version.mod(), version.sub())).toList();
     }
+    return together(versions, small);
+  }
+
+  /** As {@link #row}, for a reader that will not come back to it. */
+  byte[] rowOnce(Version version) {
+    return version.valueBytes() < LARGE_VALUE_BYTES
+        ? row(version.mod(), version.sub())
+        : together(List.of(version), false).getFirst();
+  }
+
+  private List<byte[]> together(List<Version> versions, boolean cached) {
     var keys = versions.stream().map(v -> RowFormat.event(v.mod(), v.sub())).toList();
-    try {
-      var rows = db.multiGetAsList(options, Collections.nCopies(keys.size(), events), keys);
+    try (var batch = new ReadOptions(options).setFillCache(cached)) {
+      var rows = db.multiGetAsList(batch, Collections.nCopies(keys.size(), events), keys);
       // The lookup of a single row reports why it is missing.
       return IntStream.range(0, keys.size())
           .mapToObj(

@@ -22,6 +22,9 @@ import java.util.function.LongSupplier;
  * each. If a set is full, a new entry takes the place of another one. The table grows with the
  * number of slabs in use.
  *
+ * <p>Beyond its first slabs, the cache grows only while that saves many lookups: while it gets
+ * mostly small entries whose keys it had missed. New keys and large values only pass through.
+ *
  * <p>Reads take no lock. They copy the entry, and then check whether the cache was changed in the
  * meantime.
  */
@@ -43,6 +46,13 @@ public final class VersionCache implements MemoryPlan.Cache {
   private static final int HEADER = 48;
   private static final int MIN_SLABS = 2;
   private static final int WAYS = 8;
+
+  /** The slabs that the cache takes whether they pay or not. */
+  private static final int FIRST_SLABS = 64;
+
+  /** The memory that one miss pays for. */
+  private static final int BYTES_PER_MISS = 2 << 10;
+
   private static final int PLACES_PER_SLAB = SLAB / 128;
   private static final int FIRST_PLACES = 16 * PLACES_PER_SLAB;
 
@@ -68,6 +78,9 @@ public final class VersionCache implements MemoryPlan.Cache {
   private final LongSupplier spareBytes;
   private volatile int slabsInUse;
   private int writing;
+
+  /** What misses have paid for, less the new entries, since the last slab was last filled. */
+  private long creditBytes;
 
   /**
    * @param limit size of all slabs in bytes; there are at least two
@@ -136,6 +149,15 @@ public final class VersionCache implements MemoryPlan.Cache {
 
   /** Called only within {@link #change}. */
   public void put(ByteString key, Version version) {
+    put(key, version, version.version() > 1);
+  }
+
+  /** As {@link #put}, for a version that a reader has looked for in vain. */
+  public void putMissed(ByteString key, Version version) {
+    put(key, version, true);
+  }
+
+  private void put(ByteString key, Version version, boolean sought) {
     int hash = key.hashCode();
     int place = find(places, key, hash);
     int size = size(key.size(), version.value().size());
@@ -150,6 +172,7 @@ public final class VersionCache implements MemoryPlan.Cache {
     }
     if (size <= LARGEST) {
       makeRoom(size);
+      creditBytes += (sought && place < 0 ? BYTES_PER_MISS : 0) - size;
       place = freePlace(hash);
       places[place] = place(hash, writing, filled[writing]);
       used[place] = false;
@@ -160,8 +183,13 @@ public final class VersionCache implements MemoryPlan.Cache {
 
   private void makeRoom(int size) {
     for (int visited = 0; SLAB - filled[writing] < size; visited++) {
+      boolean pays = slabsInUse < FIRST_SLABS || creditBytes > 0;
+      if (writing == slabsInUse - 1) {
+        creditBytes = 0;
+      }
       boolean grows =
-          slabsInUse < MIN_SLABS || slabsInUse < slabs.length && spareBytes.getAsLong() >= SLAB;
+          slabsInUse < MIN_SLABS
+              || pays && slabsInUse < slabs.length && spareBytes.getAsLong() >= SLAB;
       writing = (writing + 1) % (grows ? slabsInUse + 1 : slabsInUse);
       tidy(writing, visited < slabsInUse);
     }

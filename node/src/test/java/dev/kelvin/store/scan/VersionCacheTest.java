@@ -144,4 +144,40 @@ class VersionCacheTest {
     fill.accept(3);
     assertTrue(large.bytes() > 10_000_000, large.bytes() + " bytes");
   }
+
+  /**
+   * Returns the MiB of a cache without a limit, after 40 MB of values were written in each pass.
+   */
+  private static long mibAfter(int passes, int valueBytes) {
+    var large = new VersionCache(1 << 30, () -> Long.MAX_VALUE);
+    for (int pass = 1; pass <= passes; pass++) {
+      var version = version(pass, valueBytes);
+      large.change(
+          () ->
+              IntStream.range(0, 40_000_000 / valueBytes).forEach(i -> large.put(key(i), version)));
+    }
+    return large.bytes() >> 20;
+  }
+
+  @Test
+  void itGrowsOnlyForSmallValuesThatComeBack() {
+    assertEquals(17, mibAfter(1, 500));
+    assertEquals(17, mibAfter(3, 5000));
+    assertTrue(mibAfter(3, 500) > 40);
+  }
+
+  @Test
+  void itGrowsUntilItHasAllThatIsRead() {
+    var large = new VersionCache(1 << 30, () -> Long.MAX_VALUE);
+    var version = version(1, 500);
+    int keys = 32_000;
+    large.change(() -> IntStream.range(0, keys).forEach(i -> large.put(key(i), version)));
+    new Random(1)
+        .ints(40 * keys, 0, keys)
+        .mapToObj(VersionCacheTest::key)
+        .filter(key -> large.get(key) == null)
+        .forEach(key -> large.change(() -> large.putMissed(key, version)));
+    long missing = IntStream.range(0, keys).filter(i -> large.get(key(i)) == null).count();
+    assertTrue(missing < keys / 100, missing + " are missing");
+  }
 }

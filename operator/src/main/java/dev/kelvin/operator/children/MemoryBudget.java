@@ -1,6 +1,7 @@
 package dev.kelvin.operator.children;
 
 import dev.kelvin.operator.crd.Storage;
+import dev.kelvin.sizing.MemoryShares;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.util.Map;
@@ -9,8 +10,7 @@ import java.util.regex.Pattern;
 
 /**
  * Divides the memory limit of a container between the parts of its node, so that the node stays
- * below the limit under load. The rest of the limit is for buffers, code, threads, and tables that
- * are being flushed. These take about 200 MiB.
+ * below the limit under load.
  *
  * @param heap maximum size of the Java heap in bytes
  * @param memtable bytes for data that the store has not flushed
@@ -23,10 +23,9 @@ record MemoryBudget(long heap, long memtable, long cache) {
 
   /** Divides a limit, which is given in bytes. */
   static MemoryBudget of(long limit) {
+    var shares = new MemoryShares(limit);
     return new MemoryBudget(
-        Math.clamp(limit * 3 / 8, 96 * MIB, 1024 * MIB),
-        Math.clamp(limit / 16, 16 * MIB, 256 * MIB),
-        Math.max(16 * MIB, limit / 8 - 32 * MIB));
+        shares.defaultHeapBytes(), shares.memtableBytes(), shares.blockCacheBytes());
   }
 
   /**
