@@ -10,6 +10,10 @@ import org.jspecify.annotations.NullMarked;
 /** A state or a failure, with one line for the user. */
 @NullMarked
 public record Condition(Reason reason, String message) {
+  /** A full target has a reason of its own. */
+  private static final String SPACE =
+      "; --work-dir needs up to three times the size of the data, and --output that size once";
+
   public static Condition of(Exception failure) {
     var message = FileErrors.reason(failure);
     return switch (failure) {
@@ -23,7 +27,9 @@ public record Condition(Reason reason, String message) {
               "a backup needs a user with the role root; the cluster says: " + message);
       case ServerException _ ->
           new Condition(Reason.CLUSTER_REFUSED, "the cluster says: " + message);
-      default -> new Condition(Reason.FAILED, message);
+      default ->
+          new Condition(
+              Reason.FAILED, FullDisk.reason(failure).map(full -> full + SPACE).orElse(message));
     };
   }
 }

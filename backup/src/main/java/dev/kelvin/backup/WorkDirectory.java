@@ -72,9 +72,10 @@ public final class WorkDirectory implements AutoCloseable {
   @Override
   public synchronized void close() {
     try (lock) {
-      delete(directory);
+      // Under another name, threads that still run can add no files.
+      delete(Files.move(directory, Path.of(directory + ".closed")));
     } catch (IOException e) {
-      // A thread still writes there. The next process deletes the rest.
+      // It was closed before, or the next process deletes the rest.
     }
   }
 }

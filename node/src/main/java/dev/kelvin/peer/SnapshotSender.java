@@ -114,6 +114,7 @@ final class SnapshotSender {
    */
   void send() throws IOException, InterruptedException {
     manifest = SnapshotManifest.of(directory);
+    LOG.infof("snapshot to %016x begins, with %d MiB", message.to(), manifest.bytes() >> 20);
     long begin = System.nanoTime();
     pace = new RateLimiter(limits.bytesPerSecond, begin);
     double seconds = manifest.bytes() / Math.min(SLOWEST, limits.bytesPerSecond / 2.0);

@@ -1,5 +1,6 @@
 package dev.kelvin.backup.command;
 
+import dev.kelvin.backup.AtomicFile;
 import dev.kelvin.backup.Condition;
 import dev.kelvin.backup.WorkDirectory;
 import dev.kelvin.backup.repository.Repository;
@@ -52,6 +53,7 @@ public final class BackupMain {
         if (verb != BackupCommands.Verb.RUN) {
           // This is for Ctrl-C. A writer needs the directory for its last upload.
           Runtime.getRuntime().addShutdownHook(new Thread(work::close));
+          Runtime.getRuntime().addShutdownHook(new Thread(AtomicFile::deleteUnfinished));
         }
         return switch (verb) {
           case SAVE -> WriteCommands.save(context);

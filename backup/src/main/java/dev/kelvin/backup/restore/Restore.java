@@ -103,10 +103,8 @@ public final class Restore {
     var failures = new ArrayList<BackupException>();
     for (var snapshot : snapshots.reversed()) {
       progress.accept(
-          "Reading the snapshot at "
-              + snapshot.extent().end()
-              + ", "
-              + Bytes.size(snapshot.bytes()));
+          "Fetching the snapshot of revision %d, %s"
+              .formatted(snapshot.extent().end().revision(), Bytes.size(snapshot.bytes())));
       RestoredStore store;
       try {
         store = restore(snapshot, aim);

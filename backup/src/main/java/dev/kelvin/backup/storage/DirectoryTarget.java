@@ -2,6 +2,7 @@ package dev.kelvin.backup.storage;
 
 import dev.kelvin.backup.AtomicFile;
 import dev.kelvin.backup.BackupException;
+import dev.kelvin.backup.FullDisk;
 import dev.kelvin.backup.Reason;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.UUID;
 import java.util.function.BiConsumer;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -29,9 +29,6 @@ public final class DirectoryTarget implements Target {
 
   /** Has the path at which the directory got its ID. */
   private static final String PLACE = "target-path";
-
-  private static final Pattern NO_SPACE =
-      Pattern.compile("No space left on device|Disk quota exceeded");
 
   private final Path root;
 
@@ -122,9 +119,9 @@ public final class DirectoryTarget implements Target {
       }
       AtomicFile.write(root.resolve(path), content);
     } catch (IOException e) {
-      var noSpace = NO_SPACE.matcher(String.valueOf(e.getMessage()));
-      if (noSpace.find()) {
-        throw Target.full(url(), noSpace.group());
+      var noSpace = FullDisk.reason(e);
+      if (noSpace.isPresent()) {
+        throw Target.full(url(), noSpace.get());
       }
       throw e;
     }

@@ -245,6 +245,9 @@ class BackupCommandsIT {
         backup.ok("save");
       }
       backup.fails("TargetFull", "shorten the retention", "save");
+      var cramped = new Backup(Path.of(volume), backup.target(), nodes.endpoints());
+      cramped.fails("Failed", "--work-dir needs", "save");
+      cramped.fails("Failed", "--work-dir needs", "restore", "--output=" + backup.restoredFile());
 
       try (var writer = new WriterProcess(backup, "--retention=1s")) {
         writer.awaitReason("Running");

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 public final class ProgressLine {
   private static final String ERASE = "\r\033[K";
 
+  /** The terminal cuts a line that is too long. One that wraps could not be erased. */
+  private static final String UNWRAPPED = ERASE + "\033[?7l%s\033[?7h";
+
   private final PrintStream err;
   private final boolean terminal;
   private final Duration interval;
@@ -58,7 +61,7 @@ public final class ProgressLine {
   private synchronized void print() {
     if (!text.isEmpty()) {
       var line = text + " (" + Duration.ofNanos(System.nanoTime() - beginNanos).toSeconds() + " s)";
-      err.print(terminal ? ERASE + line : "kelvin: " + line + "\n");
+      err.print(terminal ? UNWRAPPED.formatted(line) : "kelvin: " + line + "\n");
       err.flush();
     }
   }

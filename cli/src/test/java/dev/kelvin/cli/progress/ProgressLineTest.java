@@ -35,7 +35,7 @@ class ProgressLineTest {
   @Test
   void aTerminalKeepsNothing() throws InterruptedException {
     var shown = longStep(true);
-    assertTrue(shown.endsWith(" s)\r\033[K") && !shown.contains("\n"), shown);
+    assertTrue(shown.endsWith(" s)\033[?7h\r\033[K") && !shown.contains("\n"), shown);
   }
 
   @Test
