@@ -17,8 +17,14 @@ import org.jboss.logging.Logger;
  * executor, and closes the response at the end.
  */
 public final class StreamedResponse implements AutoCloseable {
-  /** A piece ends when it reaches this size, in bytes. */
+  /** The next piece may be read while at most so many bytes are not sent yet. */
   public static final int PIECE = 256 << 10;
+
+  /**
+   * A piece ends with the key that reaches this size. It is less than {@link #PIECE}, or no piece
+   * would be read while the one before it is sent.
+   */
+  private static final int WANTED_BYTES = PIECE * 3 / 4;
 
   private static final Logger LOG = Logger.getLogger(StreamedResponse.class);
 
@@ -76,7 +82,7 @@ public final class StreamedResponse implements AutoCloseable {
             Effort.LONG,
             () -> {
               try {
-                var piece = cursor.next(PIECE);
+                var piece = cursor.next(WANTED_BYTES);
                 executor.execute(() -> then.accept(piece));
               } catch (RangeCursor.GoneException | StoreException e) {
                 // If the store has failed, the node ends and logs the reason.
