@@ -79,7 +79,10 @@ public final class VersionCache implements MemoryPlan.Cache {
   private volatile int slabsInUse;
   private int writing;
 
-  /** What misses have paid for, less the new entries, since the last slab was last filled. */
+  /** The slab that is reused next, modulo their number. */
+  private int oldest;
+
+  /** What misses have paid for, less the new entries, while the current slab was filled. */
   private long creditBytes;
 
   /**
@@ -184,14 +187,15 @@ public final class VersionCache implements MemoryPlan.Cache {
   private void makeRoom(int size) {
     for (int visited = 0; SLAB - filled[writing] < size; visited++) {
       boolean pays = slabsInUse < FIRST_SLABS || creditBytes > 0;
-      if (writing == slabsInUse - 1) {
-        creditBytes = 0;
+      creditBytes = 0;
+      if (slabsInUse < MIN_SLABS
+          || pays && slabsInUse < slabs.length && spareBytes.getAsLong() >= SLAB) {
+        writing = slabsInUse;
+      } else {
+        writing = oldest % slabsInUse;
+        oldest = writing + 1;
+        tidy(writing, visited < slabsInUse);
       }
-      boolean grows =
-          slabsInUse < MIN_SLABS
-              || pays && slabsInUse < slabs.length && spareBytes.getAsLong() >= SLAB;
-      writing = (writing + 1) % (grows ? slabsInUse + 1 : slabsInUse);
-      tidy(writing, visited < slabsInUse);
     }
     if (slabs[writing] == null) {
       slabs[writing] = new byte[SLAB];
