@@ -515,12 +515,12 @@ spec:
                   rule: '[has(self.fromSnapshot), has(self.fromEtcd), has(self.fromBackup)].filter(given,
                     given).size() <= 1'
               clusterFormat:
-                description: 'Format of the cluster''s data: 1 or 2. Without this
-                  field, a new cluster gets 2, and an existing one keeps its format.
-                  With 2, the operator switches as soon as all members can follow.
-                  There is no way back, neither to format 1 nor to a version before
-                  0.3.0.'
-                maximum: 2.0
+                description: 'Format of the cluster''s data: 1, 2 or 3. Without this
+                  field, a new cluster gets the newest, and an existing one keeps
+                  its format. The operator switches to a later one as soon as all
+                  members can follow. There is no way back. Format 2 needs 0.3.0 or
+                  later, and format 3 needs 0.4.0.'
+                maximum: 3.0
                 minimum: 1.0
                 type: integer
               image:
@@ -828,6 +828,40 @@ spec:
                     maxLength: 16
                     pattern: ^[0-9]+(\.[0-9]+)?(B|KiB|MiB|GiB)?$
                     type: string
+                  requestLog:
+                    description: What the request log of the pods has beside refused
+                      logins and changes of users and members. Nodes before 0.4.0
+                      do not start with this field.
+                    properties:
+                      reads:
+                        description: Logs the reads of keys with these prefixes. *
+                          stands for all keys.
+                        items:
+                          type: string
+                        maxItems: 64
+                        type: array
+                        x-kubernetes-validations:
+                        - message: 'a prefix must not be empty: ''*'' stands for all
+                            keys'
+                          rule: self.all(prefix, prefix != '')
+                      slow:
+                        description: Requests that take longer are logged, for example
+                          300ms (the default). 0 logs none.
+                        maxLength: 16
+                        pattern: ^(0|[0-9]+(ms|s|m))$
+                        type: string
+                      writes:
+                        description: Logs the writes of keys with these prefixes.
+                          * stands for all keys.
+                        items:
+                          type: string
+                        maxItems: 64
+                        type: array
+                        x-kubernetes-validations:
+                        - message: 'a prefix must not be empty: ''*'' stands for all
+                            keys'
+                          rule: self.all(prefix, prefix != '')
+                    type: object
                   snapshotRate:
                     description: Largest number of bytes a second for each snapshot
                       to another member, for example 100MiB (the default).
@@ -2284,8 +2318,8 @@ spec:
             - message: 'an etcd with users needs auth: {} in this spec, or everybody
                 could read its keys here'
               rule: has(self.auth) || !self.?bootstrap.fromEtcd.userSecretName.hasValue()
-            - message: bootstrap.fromEtcd needs clusterFormat 2
-              rule: self.?clusterFormat.orValue(2) == 2 || !self.?bootstrap.fromEtcd.hasValue()
+            - message: bootstrap.fromEtcd needs clusterFormat 2 or 3
+              rule: self.?clusterFormat.orValue(2) >= 2 || !self.?bootstrap.fromEtcd.hasValue()
             - message: bootstrap.fromBackup needs a target, unless backup.target is
                 meant
               rule: has(self.backup) || !self.?bootstrap.fromBackup.hasValue() ||

@@ -52,6 +52,7 @@ class ArchitectureTest {
           "peer",
           "transport",
           "watch",
+          "trace",
           "store",
           "auth",
           "log",

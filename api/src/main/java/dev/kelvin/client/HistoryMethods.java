@@ -3,6 +3,8 @@ package dev.kelvin.client;
 import dev.kelvin.proto.history.ChangesRequest;
 import dev.kelvin.proto.history.ChangesResponse;
 import dev.kelvin.proto.history.DigestRequest;
+import dev.kelvin.proto.history.EventsRequest;
+import dev.kelvin.proto.history.EventsResponse;
 import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.proto.history.HistoryStatusRequest;
 import dev.kelvin.proto.history.HoldRequest;
@@ -26,6 +28,8 @@ public final class HistoryMethods {
       new Method<>(SERVICE + "RevisionAt", Mark.parser(), true, true);
   public static final Method<VersionsRequest, VersionsResponse> VERSIONS =
       new Method<>(SERVICE + "Versions", VersionsResponse.parser(), true, true);
+  public static final Method<EventsRequest, EventsResponse> EVENTS =
+      new Method<>(SERVICE + "Events", EventsResponse.parser(), true, true);
   public static final Method<NativeSnapshotRequest, SnapshotPart> SNAPSHOT =
       new Method<>(SERVICE + "Snapshot", SnapshotPart.parser(), true, false);
   public static final Method<HoldRequest, JournalPosition> HOLD =

@@ -20,7 +20,7 @@ public final class ServerException extends RuntimeException {
 
   private final int code;
 
-  ServerException(int code, String message) {
+  public ServerException(int code, String message) {
     super(message);
     this.code = code;
   }

@@ -48,7 +48,9 @@ public final class BackupCommands {
     LIST,
     VERIFY,
     PRUNE,
-    RESTORE
+    RESTORE,
+    HISTORY,
+    DIFF
   }
 
   private BackupCommands() {}
@@ -64,14 +66,16 @@ public final class BackupCommands {
         command(
             Verb.VERIFY, actions, "Checks all objects, and restores the newest state as a test."),
         command(Verb.PRUNE, actions, "Deletes old backups, but never the last good one."),
-        command(Verb.RESTORE, actions, "Restores all into a file, or a prefix into the cluster."));
+        command(Verb.RESTORE, actions, "Restores all into a file, or a prefix into the cluster."),
+        command(Verb.HISTORY, actions, "Shows the versions of a key or the changes of a prefix."),
+        command(Verb.DIFF, actions, "Shows how the keys with a prefix have changed."));
   }
 
   private static <A> Command<A> command(Verb verb, Function<Verb, A> actions, String help) {
     var command =
         Command.of(
             verb.name().toLowerCase(Locale.ROOT),
-            "TARGET",
+            verb == Verb.HISTORY ? "TARGET [KEY]" : "TARGET",
             actions.apply(verb),
             help,
             "TARGET is s3://BUCKET/PREFIX or file:///DIRECTORY.",
@@ -87,7 +91,7 @@ public final class BackupCommands {
                 Option.flag("--json", "Prints the result or the failure as JSON."),
                 Option.value("--result-file", "FILE", "Writes that JSON to a file."));
     return switch (verb) {
-      case LIST, VERIFY, PRUNE -> command;
+      case LIST, VERIFY, PRUNE, HISTORY, DIFF -> command;
       case SAVE, RUN, RESTORE ->
           command
               .with(Session.ENDPOINTS, Session.TIMEOUT)
@@ -128,6 +132,10 @@ public final class BackupCommands {
               IDENTITY,
               Option.value("--listen", "HOST:PORT", "Serves /status, /metrics and /livez there."));
       case LIST -> command.with(TIMELINE);
+      case HISTORY ->
+          command.with(HistoryListing.OPTIONS.toArray(Option[]::new)).with(TIMELINE, IDENTITY);
+      case DIFF ->
+          command.with(History.DIFF_OPTIONS.toArray(Option[]::new)).with(TIMELINE, IDENTITY);
       case VERIFY -> command.with(TIMELINE, IDENTITY);
       case PRUNE ->
           command.with(

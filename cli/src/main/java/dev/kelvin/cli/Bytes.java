@@ -2,9 +2,15 @@ package dev.kelvin.cli;
 
 import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Formats bytes, IDs and sizes for the output. */
 public final class Bytes {
+  private static final Pattern ESCAPE = Pattern.compile("\\\\(?:x(\\p{XDigit}{2})|\\\\)");
+
   private Bytes() {}
 
   /**
@@ -34,6 +40,27 @@ public final class Bytes {
       }
     }
     return text.toString();
+  }
+
+  /**
+   * The reverse of {@link #readable} for bytes with escapes. Returns empty if a backslash begins no
+   * escape.
+   */
+  public static Optional<ByteString> unescaped(String typed) {
+    var escapes =
+        ESCAPE.matcher(ByteString.copyFromUtf8(typed).toString(StandardCharsets.ISO_8859_1));
+    if (escapes.replaceAll("").contains("\\")) {
+      return Optional.empty();
+    }
+    var text =
+        escapes.replaceAll(
+            escape ->
+                Matcher.quoteReplacement(
+                    Character.toString(
+                        escape.group(1) == null
+                            ? '\\'
+                            : HexFormat.fromHexDigits(escape.group(1)))));
+    return Optional.of(ByteString.copyFrom(text, StandardCharsets.ISO_8859_1));
   }
 
   static String hex(ByteString bytes) {

@@ -24,9 +24,6 @@ public final class Commands {
           "l: linearizable, the default; s: serializable, the data of one node.");
   private static final Option PEER_URLS =
       Option.value("--peer-urls", "URL,...", "Addresses at which other members reach this one.");
-  private static final Option AT =
-      Option.value(
-          "--at", "TIME|REVISION", "The earlier state. A time needs a zone: 2027-01-02T14:02:00Z.");
 
   static final Command<Action> PUT =
       command(
@@ -121,25 +118,18 @@ public final class Commands {
                   "Exit code 4 if a comparison did not hold."),
               command(
                       "history",
-                      "KEY",
-                      History::versions,
-                      "Shows the versions of a key, the newest first.",
+                      "[KEY]",
+                      HistoryListing::run,
+                      "Shows the versions of a key or the changes of a prefix, the newest first.",
                       "Exit code 3 if there are none.")
-                  .with(
-                      Option.value("--limit", "NUMBER", "The largest number of versions to show."),
-                      KeyArgument.ESCAPED),
+                  .with(HistoryListing.OPTIONS.toArray(Option[]::new)),
               command(
                       "diff",
                       "",
                       History::diff,
                       "Shows how the keys with a prefix have changed.",
                       "Needs --prefix and --at.")
-                  .with(
-                      AT,
-                      PrefixRestore.PREFIX,
-                      KeyArgument.ESCAPED,
-                      Option.value("--to", "TIME|REVISION", "The later state. Default: now."),
-                      Option.flag("--keys-only", "Shows no values.")),
+                  .with(History.DIFF_OPTIONS.toArray(Option[]::new)),
               command(
                       "undo",
                       "",
@@ -147,7 +137,7 @@ public final class Commands {
                       "Puts the keys with a prefix back as they were, after a preview.",
                       "Needs --prefix and --at. Deletes the keys that were created later.",
                       "Exit code 4 if a key has changed since the preview.")
-                  .with(AT)
+                  .with(History.AT, Authors.AUTHOR)
                   .with(PrefixRestore.OPTIONS.toArray(Option[]::new)),
               command(
                       "usage",
@@ -162,6 +152,17 @@ public final class Commands {
                           "--sort-by",
                           List.of("size", "versions", "writes"),
                           "What to sort the prefixes by. Default: size.")),
+              command(
+                      "top",
+                      "",
+                      Top::run,
+                      "Shows the users and addresses with the most requests, bytes and watches.",
+                      "Measures all members for two seconds. Needs the role root.")
+                  .with(
+                      Option.choice(
+                          "--sort-by",
+                          List.of("requests", "bytes", "watches"),
+                          "What to sort the clients by. Default: requests.")),
               command(
                       "compact",
                       "REVISION",

@@ -1,64 +1,39 @@
 package dev.kelvin.cli;
 
+import com.google.protobuf.ByteString;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.HistoryMethods;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.commandline.Given;
+import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
-import dev.kelvin.proto.history.TimedVersion;
+import dev.kelvin.proto.history.Author;
 import dev.kelvin.proto.history.VersionsRequest;
 import dev.kelvin.proto.history.VersionsResponse;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import java.io.IOException;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.util.Locale;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
 
-/** The commands {@code history}, {@code diff} and {@code undo}. */
+/** The commands {@code diff} and {@code undo}. */
 @NullMarked
-final class History {
-  private static final String ROW = "%-10s  %-24s  %-6s  %s";
-  private static final DateTimeFormatter TIME =
-      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX", Locale.ROOT)
-          .withZone(ZoneOffset.UTC);
+public final class History {
+  static final Option AT =
+      Option.value(
+          "--at", "TIME|REVISION", "The earlier state. A time needs a zone: 2027-01-02T14:02:00Z.");
+
+  static final List<Option> DIFF_OPTIONS =
+      List.of(
+          AT,
+          PrefixRestore.PREFIX,
+          KeyArgument.ESCAPED,
+          Option.value("--to", "TIME|REVISION", "The later state. Default: now."),
+          Option.flag("--keys-only", "Shows no values."));
 
   private History() {}
-
-  static int versions(Given given, Session session) throws IOException {
-    if (given.parameter(0).isEmpty()) {
-      throw new UsageException("KEY must not be empty");
-    }
-    long limit = given.number("--limit");
-    var key = KeyArgument.of(given.parameter(0), given);
-    var request = VersionsRequest.newBuilder().setKey(key.bytes());
-    long shown = 0;
-    VersionsResponse page;
-    do {
-      page = page(request.build(), session.client());
-      for (var version : page.getVersionsList()) {
-        if (shown == 0 && !session.json()) {
-          session.println(ROW.formatted("REVISION", "TIME", "ACTION", "VALUE"));
-        }
-        session.println(row(version, session));
-        if (++shown == limit) {
-          return Exit.OK;
-        }
-        request.setBeforeRevision(version.getKv().getModRevision());
-      }
-    } while (page.getMore());
-    if (page.getCompactRevision() > 0) {
-      session.out().flush();
-      session.say("the history before revision " + page.getCompactRevision() + " is compacted");
-    }
-    if (shown == 0) {
-      key.sayIfDoubtful(session);
-      return Exit.NOT_FOUND;
-    }
-    return Exit.OK;
-  }
 
   static VersionsResponse page(VersionsRequest request, Client client) {
     try {
@@ -75,56 +50,67 @@ final class History {
     }
   }
 
-  private static String row(TimedVersion version, Session session) {
-    var kv = version.getKv();
-    var action = kv.getVersion() == 0 ? "delete" : kv.getVersion() == 1 ? "create" : "update";
-    var time =
-        version.getTimeMillis() == 0
-            ? ""
-            : TIME.format(Instant.ofEpochMilli(version.getTimeMillis()));
-    if (session.json()) {
-      return new Json()
-          .always("action", action)
-          .string("time", time)
-          .object("kv", json -> Json.keyValue(json, kv))
-          .toString();
-    }
-    var row =
-        ROW.formatted(kv.getModRevision(), time.isEmpty() ? "-" : time, action, value(kv, session));
-    return kv.getValue().isEmpty() ? row.stripTrailing() : row;
+  static int diff(Given given, Session session) throws IOException {
+    return diff(given, session, ClusterHistory.opener(session));
   }
 
-  static int diff(Given given, Session session) throws IOException {
+  /** Runs {@code diff} on any source, and returns the exit code. */
+  public static int diff(Given given, Session session, HistorySource.Opener opener)
+      throws IOException {
     var prefix = PrefixRestore.prefix(given);
     var range = prefix.prefixRange();
     var at = moment(given, "--at");
-    var to = given.has("--to") ? moment(given, "--to") : null;
-    long atRevision = Revisions.at(at, session, range);
-    long toRevision =
-        to == null ? Revisions.current(session, range) : Revisions.at(to, session, range);
+    var to = given.has("--to") ? Optional.of(moment(given, "--to")) : Optional.<Moment>empty();
     boolean values = !given.flag("--keys-only");
-    var earlier = RevisionCursor.source(session, atRevision);
-    var later = RevisionCursor.source(session, toRevision);
-    var differs = new AtomicBoolean();
-    Change.between(
-        earlier,
-        later,
-        range,
-        change -> {
-          differs.set(true);
-          show(change, values, session);
-        });
-    if (!differs.get()) {
-      prefix.checkNoDifference(earlier, later, session);
+    try (var source = opener.open(prefix.bytes(), Optional.of(at), to)) {
+      long atRevision = source.revisionAt(at);
+      long toRevision = to.map(source::revisionAt).orElseGet(source::revision);
+      var earlier = source.keys(atRevision);
+      var later = source.keys(toRevision);
+      var events =
+          new KeyEvents(
+              source, range, Math.min(atRevision, toRevision), Math.max(atRevision, toRevision));
+      var differs = new AtomicBoolean();
+      Change.between(
+          earlier,
+          later,
+          range,
+          change -> {
+            differs.set(true);
+            show(change, authors(change.key(), events), values, session);
+          });
+      if (!differs.get()) {
+        prefix.checkNoDifference(earlier, later, session);
+      }
     }
     return Exit.OK;
   }
 
-  private static void show(Change change, boolean values, Session session) throws IOException {
+  /** Returns all who have changed a key, the one of the last change last. */
+  private static List<Author> authors(ByteString key, KeyEvents events) {
+    var authors = new LinkedHashSet<Author>();
+    if (events.hasAuthors()) {
+      events.take(
+          key,
+          change -> {
+            if (change.hasAuthor()) {
+              authors.addLast(change.getAuthor());
+            }
+          });
+    }
+    return List.copyOf(authors);
+  }
+
+  private static void show(Change change, List<Author> authors, boolean values, Session session)
+      throws IOException {
     boolean before = values && !change.creates();
     boolean after = values && !change.deletes();
     if (session.json()) {
-      var line = new Json().always("action", change.action()).bytes("key", change.key());
+      var line =
+          new Json()
+              .always("action", change.action())
+              .bytes("key", change.key())
+              .objects("authors", authors, Authors::json);
       if (before) {
         line.object("prev_kv", json -> Json.keyValue(json, change.before()));
       }
@@ -134,7 +120,12 @@ final class History {
       session.println(line.toString());
       return;
     }
-    session.println(change.action() + " " + Keys.cell(change.key(), session));
+    var names = authors.stream().map(Authors::text).filter(name -> !name.isEmpty()).toList();
+    session.println(
+        change.action()
+            + " "
+            + Keys.cell(change.key(), session)
+            + (names.isEmpty() ? "" : " (by " + String.join(", ", names) + ")"));
     if (before) {
       session.println("- " + value(change.before(), session));
     }
@@ -143,19 +134,25 @@ final class History {
     }
   }
 
-  private static String value(KeyValue kv, Session session) {
+  static String value(KeyValue kv, Session session) {
     return Keys.cell(kv.getValue(), session)
         + (kv.getLease() == 0 ? "" : " (lease " + Bytes.lease(kv.getLease()) + ")");
   }
 
   static int undo(Given given, Session session) throws IOException {
     var restore = new PrefixRestore(given, session);
-    long revision =
-        Revisions.at(moment(given, "--at"), session, PrefixRestore.prefix(given).prefixRange());
-    return restore.run(RevisionCursor.source(session, revision), revision);
+    var user = Authors.wanted(given);
+    var range = PrefixRestore.prefix(given).prefixRange();
+    long revision = Revisions.at(moment(given, "--at"), session, range);
+    if (user.isEmpty()) {
+      return restore.run(RevisionCursor.source(session, revision), revision);
+    }
+    var undo = new AuthorUndo(session, user, revision, restore.previewRevision());
+    undo.report(range, restore.maxListed());
+    return restore.run(undo, revision);
   }
 
-  private static Moment moment(Given given, String option) {
+  static Moment moment(Given given, String option) {
     if (given.values(option).size() != 1) {
       throw new UsageException(
           "give one " + option + " TIME|REVISION; kelvin history KEY shows both");

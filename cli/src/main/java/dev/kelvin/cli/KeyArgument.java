@@ -6,11 +6,7 @@ import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -24,8 +20,6 @@ record KeyArgument(ByteString bytes, boolean doubtful) {
   static final Option ESCAPED =
       Option.flag(
           "--escaped", "Reads \\xff in the key or prefix as one byte, and \\\\ as a backslash.");
-
-  private static final Pattern ESCAPE = Pattern.compile("\\\\(?:x(\\p{XDigit}{2})|\\\\)");
 
   /**
    * @throws UsageException if the text names no bytes
@@ -48,22 +42,8 @@ record KeyArgument(ByteString bytes, boolean doubtful) {
                         .formatted(text)));
   }
 
-  /** Returns empty if a backslash begins no escape. */
   private static Optional<KeyArgument> unescaped(ByteString typed) {
-    var escapes = ESCAPE.matcher(typed.toString(StandardCharsets.ISO_8859_1));
-    if (escapes.replaceAll("").contains("\\")) {
-      return Optional.empty();
-    }
-    var text =
-        escapes.replaceAll(
-            escape ->
-                Matcher.quoteReplacement(
-                    Character.toString(
-                        escape.group(1) == null
-                            ? '\\'
-                            : HexFormat.fromHexDigits(escape.group(1)))));
-    return Optional.of(
-        new KeyArgument(ByteString.copyFrom(text, StandardCharsets.ISO_8859_1), false));
+    return Bytes.unescaped(typed.toStringUtf8()).map(bytes -> new KeyArgument(bytes, false));
   }
 
   Keys.Range prefixRange() {

@@ -56,6 +56,9 @@ public final class PrefixRestore {
   /** The revision of an earlier preview; 0 if there was none. */
   private final long earlierRevision;
 
+  /** 0 until the cluster was asked. */
+  private long previewRevision;
+
   /**
    * Reads the options. It does not ask the cluster yet.
    *
@@ -91,17 +94,9 @@ public final class PrefixRestore {
    * @return the exit code
    */
   public int run(KeySource source, long sourceRevision) throws IOException {
-    long revision =
-        earlierRevision == 0
-            ? Revisions.current(session, range)
-            : Revisions.at(new Moment.Revision(earlierRevision), session, range);
+    long revision = previewRevision();
     var previewed = RevisionCursor.source(session, revision);
-    var preview =
-        new RestorePreview(
-            session,
-            leases,
-            maxOperations,
-            dryRun || session.json() ? Long.MAX_VALUE : LISTED_KEYS);
+    var preview = new RestorePreview(session, leases, maxOperations, maxListed());
     Change.between(previewed, source, range, preview);
     if (preview.writes() == 0) {
       prefix.checkNoDifference(previewed, source, session);
@@ -126,6 +121,21 @@ public final class PrefixRestore {
       writer.report();
     }
     return Exit.OK;
+  }
+
+  /** Returns the revision of the cluster with which the source is compared. */
+  long previewRevision() {
+    if (previewRevision == 0) {
+      previewRevision =
+          earlierRevision == 0
+              ? Revisions.current(session, range)
+              : Revisions.at(new Moment.Revision(earlierRevision), session, range);
+    }
+    return previewRevision;
+  }
+
+  long maxListed() {
+    return dryRun || session.json() ? Long.MAX_VALUE : LISTED_KEYS;
   }
 
   private void confirm(RestorePreview preview, String howToWrite) throws IOException {

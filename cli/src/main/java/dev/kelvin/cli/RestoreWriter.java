@@ -115,7 +115,7 @@ final class RestoreWriter implements Change.Sink {
   }
 
   private TxnRequest transaction() {
-    var txn = TxnRequest.newBuilder();
+    var txn = TxnRequest.newBuilder().setUndo(true);
     for (var change : batch) {
       txn.addCompare(
           Compare.newBuilder()

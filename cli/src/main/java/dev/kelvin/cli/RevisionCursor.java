@@ -80,12 +80,16 @@ final class RevisionCursor implements KeySource.Cursor {
     }
   }
 
+  static FailedException compacted(long revision) {
+    return new FailedException(
+        Exit.FAILURE,
+        "revision %d is compacted; take a later one, or a backup: see kelvin backup restore --help"
+            .formatted(revision));
+  }
+
   private void throwIfPermanent(ServerException e) {
     if (ApiError.COMPACTED.text().equals(e.getMessage())) {
-      throw new FailedException(
-          Exit.FAILURE,
-          "revision %d is compacted; take a later one, or a backup: see kelvin backup restore --help"
-              .formatted(unread.getRevision()));
+      throw compacted(unread.getRevision());
     }
     if (e.code() != ServerException.UNAVAILABLE
         && e.code() != ServerException.CANCELLED

@@ -216,6 +216,10 @@ public final class AdminClient implements LeaderClient {
         .build();
   }
 
+  CareGrpc.CareBlockingStub asMember(CareGrpc.CareBlockingStub stub) {
+    return credentials.get().attachTo(stub);
+  }
+
   private static <T> Once<T> confirmation(
       ManagedChannel channel, Consumer<Optional<ApiError>> answer) {
     return new Once<>(

@@ -8,6 +8,8 @@ import dev.kelvin.membership.PeerUrls;
 import dev.kelvin.membership.Reconfiguration;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerCredentials;
+import dev.kelvin.proto.care.ActivityRequest;
+import dev.kelvin.proto.care.ActivityResponse;
 import dev.kelvin.proto.care.AddRequest;
 import dev.kelvin.proto.care.BootstrapRequest;
 import dev.kelvin.proto.care.CareGrpc;
@@ -116,6 +118,11 @@ public final class AdminService extends CareGrpc.CareImplBase {
   @Override
   public void status(StatusRequest request, StreamObserver<StatusResponse> answer) {
     give(answer, report.status(request));
+  }
+
+  @Override
+  public void activity(ActivityRequest request, StreamObserver<ActivityResponse> answer) {
+    give(answer, report.activity());
   }
 
   @Override

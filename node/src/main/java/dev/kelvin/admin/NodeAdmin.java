@@ -113,18 +113,19 @@ public final class NodeAdmin implements AdminService.Life {
     if (request.getClusterFormat() == format) {
       return;
     }
-    if (request.getClusterFormat() != Journals.FORMAT) {
+    if (request.getClusterFormat() < format
+        || request.getClusterFormat() > Journals.NEWEST_FORMAT) {
       throw refused(
           ApiError.failedPrecondition(
-              "a cluster can only switch to format %d. For format 1, restore a snapshot with --cluster-format 1"
-                  .formatted(Journals.FORMAT)));
+              "a cluster can only switch to a later format, up to %d. For an earlier one, restore a snapshot with --cluster-format"
+                  .formatted(Journals.NEWEST_FORMAT)));
     }
     var refusal =
         await(OwnProposals.propose(group.replica(), CommandKind.FORMAT, Principal.NOBODY, request));
     if (refusal.isPresent()) {
       throw refused(refusal.get());
     }
-    LOG.infof("the cluster has format %d now", Journals.FORMAT);
+    LOG.infof("the cluster has format %d now", request.getClusterFormat());
   }
 
   private void refuseWhileRestoring() {

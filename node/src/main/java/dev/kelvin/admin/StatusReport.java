@@ -6,12 +6,14 @@ import dev.kelvin.config.NodeConfig;
 import dev.kelvin.datadir.DataDirectory;
 import dev.kelvin.datadir.EtcdDirectory;
 import dev.kelvin.membership.MemberRegistration;
+import dev.kelvin.proto.care.ActivityResponse;
 import dev.kelvin.proto.care.State;
 import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.care.StatusResponse;
 import dev.kelvin.proto.care.Vitals;
 import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.snapshot.RevisionBump;
+import dev.kelvin.trace.ClientCounts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Optional;
@@ -53,6 +55,12 @@ public final class StatusReport {
       vitals.get().ifPresent(status::setVitals);
     }
     return status.build();
+  }
+
+  ActivityResponse activity() {
+    var response = ActivityResponse.newBuilder().setMemberId(node.identity().memberId());
+    ClientCounts.PROCESS.activity().ifPresent(response::setActivity);
+    return response.build();
   }
 
   public StatusResponse status() {

@@ -6,6 +6,7 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.history.ChangesRequest;
 import dev.kelvin.proto.history.ChangesResponse;
 import dev.kelvin.proto.history.DigestRequest;
+import dev.kelvin.proto.history.EventsRequest;
 import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.proto.history.HistoryStatusRequest;
 import dev.kelvin.proto.history.HoldRequest;
@@ -68,6 +69,13 @@ public final class HistoryRequests {
           exchange,
           held -> read(request, pageBytes(), held, rows -> rows.versions(request)));
     }
+  }
+
+  public void events(EventsRequest request, Exchange exchange) {
+    requests.hold(
+        request.getSerializedSize(),
+        exchange,
+        held -> read(request, Past.PAGE_BYTES, held, rows -> rows.events(request)));
   }
 
   public void changes(ChangesRequest request, Exchange exchange) {

@@ -7,9 +7,11 @@ import dev.kelvin.api.check.LeaseQuota;
 import dev.kelvin.api.check.SpaceQuota;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.login.Caller;
 import dev.kelvin.replica.Replica;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Outcome;
 import java.util.function.Supplier;
 
@@ -39,7 +41,19 @@ final class Proposals {
   }
 
   private Principal client(Exchange exchange) {
-    return access.isOn() ? access.rights(exchange.caller()).client() : Principal.NOBODY;
+    if (access.isOn()) {
+      return access.rights(exchange.caller()).client();
+    }
+    // A certificate names an author even so. With the revision 0, the name has no right to keys.
+    return exchange.caller() instanceof Caller.Named named && hasAuthors()
+        ? new Principal(access.user(named), 0)
+        : Principal.NOBODY;
+  }
+
+  private boolean hasAuthors() {
+    return node.member()
+        .filter(member -> Journals.hasAuthors(member.reader().journal()))
+        .isPresent();
   }
 
   private void submit(

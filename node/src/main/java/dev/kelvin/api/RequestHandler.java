@@ -103,11 +103,17 @@ public final class RequestHandler {
     return ranges.limits().memory();
   }
 
+  /** Tells the trace of an exchange its request. Of the steps of a request, the first counts. */
+  public void describe(MessageLite request, Exchange exchange) {
+    access.describe(request, exchange.trace(), exchange.caller());
+  }
+
   /**
    * Runs an action if the client may make a request. Before a client is refused, this node catches
    * up with the latest rights.
    */
   public void require(MessageLite request, Exchange exchange, Runnable action) {
+    describe(request, exchange);
     if (access.refusal(request, exchange.caller()) == null) {
       action.run();
       return;
@@ -139,6 +145,7 @@ public final class RequestHandler {
    * then still pass the change on.
    */
   public void requireRoot(MessageLite request, Exchange exchange, Runnable action) {
+    describe(request, exchange);
     if (access.state().used()) {
       barrier(exchange, () -> runIfAllowed(request, exchange, action));
     } else {
@@ -169,6 +176,7 @@ public final class RequestHandler {
 
   /** Runs an action at a time at which the client may read the keys. */
   private void read(RangeRequest request, Exchange exchange, Consumer<Exchange> action) {
+    describe(request, exchange);
     var serializable = request.getSerializable();
     var error = admit(exchange, serializable);
     if (error == null) {
@@ -309,6 +317,7 @@ public final class RequestHandler {
       long cost,
       Exchange exchange,
       WriteResponseSizes.Answer answer) {
+    describe(request, exchange);
     boolean admitted = fault == null && admit(exchange, false) == null;
     Consumer<Exchange> write = measured -> propose(kind, request, payload, fault, cost, measured);
     if (admitted) {
@@ -404,6 +413,7 @@ public final class RequestHandler {
    * linearizable, if the client may make the request.
    */
   public void linearizable(MessageLite request, Exchange exchange, Runnable action) {
+    describe(request, exchange);
     var error = admit(exchange, false);
     if (error != null) {
       exchange.refuse(error);
@@ -475,6 +485,7 @@ public final class RequestHandler {
       ApiError fault,
       long cost,
       Exchange exchange) {
+    describe(request, exchange);
     var error = refusal(exchange, fault, payload);
     if (error != null) {
       exchange.refuse(error);

@@ -52,7 +52,7 @@ public final class Main {
       System.exit(1);
     }
     // From here on, System.err does not wait for its reader, as err would.
-    LogOutput.install(options.logTarget());
+    LogOutput.install(options.logTarget(), options.requestLog());
     var problem = Ports.problem(options.listenAddresses());
     if (problem.isPresent()) {
       System.err.println("kelvin: " + problem.get());

@@ -23,6 +23,7 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.StatusRequest;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import dev.kelvin.proto.history.EventsRequest;
 import dev.kelvin.proto.history.HistoryStatusRequest;
 import dev.kelvin.proto.history.RevisionAtRequest;
 import dev.kelvin.proto.history.VersionsRequest;
@@ -54,6 +55,7 @@ public record RequestRights(AuthState state, Principal client, LeaseKeys leases)
       case TxnRequest txn -> txn(txn);
       case LeaseRevokeRequest revocation -> revoke(revocation.getID());
       case VersionsRequest versions -> state.read(client, versions.getKey(), ByteString.EMPTY);
+      case EventsRequest events -> state.read(client, events.getKey(), events.getRangeEnd());
       case HistoryStatusRequest _,
           OverviewRequest _,
           FolderRequest _,

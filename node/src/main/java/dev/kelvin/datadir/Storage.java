@@ -96,7 +96,9 @@ public final class Storage {
       entries.add(new Entry(entries.size() + 1, 1, EntryKind.COMMAND, command));
     }
     if (settings.clusterFormat() != 1) {
-      var format = SwitchFormatRequest.newBuilder().setClusterFormat(Journals.FORMAT).build();
+      int number =
+          settings.clusterFormat() == 0 ? Journals.NEWEST_FORMAT : settings.clusterFormat();
+      var format = SwitchFormatRequest.newBuilder().setClusterFormat(number).build();
       var command = codec.encode(CommandKind.FORMAT, first.id(), 0, 0, format.toByteArray());
       entries.add(new Entry(entries.size() + 1, 1, EntryKind.COMMAND, command));
     }

@@ -5,14 +5,12 @@ import dev.kelvin.raft.Entry;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.Position;
 import dev.kelvin.store.model.StateMachine;
+import dev.kelvin.trace.RequestLog;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Measures the slow operations of the store. The store itself must not use a clock. */
 final class MeteredStateMachine implements StateMachine {
-  /** The default of etcd's --warning-apply-duration. */
-  private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final double NANOS_PER_MILLI = 1e6;
 
@@ -40,7 +38,7 @@ final class MeteredStateMachine implements StateMachine {
     return applies;
   }
 
-  /** The number of batches that took longer than 100 ms. */
+  /** The number of batches that took longer than the request log allows. */
   long slowApplies() {
     return slowApplies.sum();
   }
@@ -82,7 +80,7 @@ final class MeteredStateMachine implements StateMachine {
     stateMachine.apply(entries, listener);
     long took = System.nanoTime() - begin;
     applies.record(took / 1e9);
-    if (took > SLOW_NANOS) {
+    if (RequestLog.current().applied(entries.size(), took)) {
       slowApplies.increment();
     }
   }

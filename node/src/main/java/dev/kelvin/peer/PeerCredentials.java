@@ -90,6 +90,15 @@ public final class PeerCredentials {
 
   /** Whether the first name and password pass a check. */
   public boolean hasPassword(BiPredicate<String, String> check) {
+    return login().filter(login -> check.test(login[0], login[1])).isPresent();
+  }
+
+  /** The name beside the first password, which is not checked. */
+  public Optional<String> user() {
+    return login().map(login -> login[0]);
+  }
+
+  private Optional<String[]> login() {
     var basic = values.stream().filter(value -> value.startsWith(BASIC)).findFirst().orElse(BASIC);
     String text;
     try {
@@ -97,10 +106,9 @@ public final class PeerCredentials {
           new String(
               Base64.getDecoder().decode(basic.substring(BASIC.length())), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
-      return false;
+      return Optional.empty();
     }
-    int colon = text.indexOf(':');
-    return colon > 0 && check.test(text.substring(0, colon), text.substring(colon + 1));
+    return text.indexOf(':') > 0 ? Optional.of(text.split(":", 2)) : Optional.empty();
   }
 
   /** Returns a stub whose calls show these credentials. */

@@ -190,7 +190,7 @@ public final class RaftReplica implements Replica, Transport.Receiver {
       executor.execute(() -> completion.failed(Failure.STOPPING));
       return;
     }
-    int version = CommandCodec.version(kind, client);
+    int version = CommandCodec.version(kind, client, payload);
     var refusal = version == 1 ? null : CommandCodec.refusal(version, stateMachine.cluster());
     if (refusal != null) {
       executor.execute(() -> completion.done(new Outcome.Failed(refusal)));

@@ -5,6 +5,7 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.membership.MemberChanges;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.peer.PeerMeters;
+import dev.kelvin.proto.care.ActivityResponse;
 import dev.kelvin.proto.care.StatusResponse;
 import dev.kelvin.proto.care.Vitals;
 import dev.kelvin.store.model.ClusterState;
@@ -74,6 +75,9 @@ public interface Node {
 
   /** Finds the status of the members that answer, by their IDs. It can be a second old. */
   CompletableFuture<Map<Long, StatusResponse>> statuses();
+
+  /** As {@link #statuses}, for what the clients of the members do. */
+  CompletableFuture<Map<Long, ActivityResponse>> activities();
 
   /** Sets where this node's status gets its vitals from. */
   void vitalsFrom(Supplier<Optional<Vitals>> source);

@@ -31,6 +31,7 @@ import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerChannels;
 import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.peer.PeerMeters;
+import dev.kelvin.proto.care.ActivityResponse;
 import dev.kelvin.proto.care.StatusResponse;
 import dev.kelvin.proto.care.Vitals;
 import dev.kelvin.proto.peer.JoinResponse;
@@ -80,7 +81,8 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
   private final SnapshotRestorer restorer;
   private final NodeAdmin admin;
   private final StatusReport report;
-  private final ClusterSurvey survey;
+  private final ClusterSurvey<StatusResponse> survey;
+  private final ClusterSurvey<ActivityResponse> activitySurvey;
   private final PeerServer peerPort;
 
   private Runnable whenRemoved = () -> {};
@@ -132,7 +134,8 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
     this.nodeLog = new NodeLog(config.name(), this::cluster, this::memberId, this::clusterChanged);
     FirstStep.check(config, identity());
     report = new StatusReport(this, directory, config);
-    survey = new ClusterSurvey(others, this::cluster, report);
+    survey = ClusterSurvey.ofStatus(others, this::cluster, report);
+    activitySurvey = ClusterSurvey.ofActivity(others, this::cluster, report);
     var service = new AdminService(report, this::cluster, changes, admin, tasks.executor);
     this.delivery =
         new MessageDelivery(new PeerAdmission(this::identity, this::cluster), this::replica);
@@ -518,7 +521,12 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
 
   @Override
   public CompletableFuture<Map<Long, StatusResponse>> statuses() {
-    return survey.statuses();
+    return survey.answers();
+  }
+
+  @Override
+  public CompletableFuture<Map<Long, ActivityResponse>> activities() {
+    return activitySurvey.answers();
   }
 
   @Override
@@ -566,6 +574,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
     }
     tasks.close();
     survey.close();
+    activitySurvey.close();
     loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     directory.close();
     LOG.infof("%s: stopped", config.name());

@@ -45,22 +45,23 @@ final class PeerGuard implements ServerInterceptor {
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    var service = next.startCall(call, headers);
-    return call.getMethodDescriptor().getType().clientSendsOneMessage()
-        ? new Check<>(call, PeerCredentials.in(headers), service)
-        : service;
+    if (!call.getMethodDescriptor().getType().clientSendsOneMessage()) {
+      return next.startCall(call, headers);
+    }
+    var traced = new TracedCall<>(call);
+    return new Check<>(traced, PeerCredentials.in(headers), next.startCall(traced, headers));
   }
 
   /** Holds back the end of the request, at which grpc-java calls the service. */
   private final class Check<Q> extends SimpleForwardingServerCallListener<Q> {
-    private final ServerCall<Q, ?> call;
+    private final TracedCall<Q, ?> call;
     private final PeerCredentials shown;
     private Level level = Level.OWNER;
     private Object request = new Object();
     private boolean join;
     private List<X509Certificate> chain = List.of();
 
-    Check(ServerCall<Q, ?> call, PeerCredentials shown, ServerCall.Listener<Q> service) {
+    Check(TracedCall<Q, ?> call, PeerCredentials shown, ServerCall.Listener<Q> service) {
       super(service);
       this.call = call;
       this.shown = shown;
@@ -98,6 +99,7 @@ final class PeerGuard implements ServerInterceptor {
     }
 
     private void proceed(boolean allowed) {
+      call.begin(request, rights.user(shown), !allowed && !join && shown.user().isPresent());
       if (allowed || join) {
         Context.current()
             .withValues(VOUCHED, allowed, PeerCredentials.OF_CALL, shown)

@@ -7,6 +7,7 @@ import dev.kelvin.membership.MemberRegistration;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerCredentials;
+import dev.kelvin.proto.care.ActivityRequest;
 import dev.kelvin.proto.care.AddRequest;
 import dev.kelvin.proto.care.BootstrapRequest;
 import dev.kelvin.proto.care.JoinRequest;
@@ -70,7 +71,7 @@ final class PeerRights {
           case LogLevelRequest log when log.getLevel().isEmpty() -> Level.EVERYBODY;
           // These change nothing at a member.
           case BootstrapRequest _, JoinRequest _ when node.identity().isMember() -> Level.EVERYBODY;
-          case HashRequest _ -> Level.MEMBER;
+          case HashRequest _, ActivityRequest _ -> Level.MEMBER;
           // As with the streams of Raft, only TLS tells members from others here.
           case AskRequest _ -> Level.EVERYBODY;
           case AddRequest add when add.getRouting().getForwarded() -> ofMembers();
@@ -108,6 +109,11 @@ final class PeerRights {
             && (isOfNode(chain)
                 || shown.match(node.peerToken())
                 || shown.hasPassword(this::isRoot)));
+  }
+
+  /** Returns the user that a call names. An unknown name stays out: it may be a password. */
+  String user(PeerCredentials shown) {
+    return shown.user().filter(name -> node.users().user(name) != null).orElse("");
   }
 
   private boolean isOfNode(List<X509Certificate> chain) {

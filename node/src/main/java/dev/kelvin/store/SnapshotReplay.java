@@ -1,11 +1,13 @@
 package dev.kelvin.store;
 
+import com.google.protobuf.ByteString;
 import dev.kelvin.auth.AuthState;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.history.ChangesResponse;
 import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.proto.history.JournalPosition;
+import dev.kelvin.proto.history.JournalRecord;
 import dev.kelvin.proto.history.Mark;
 import dev.kelvin.proto.journal.JournalState;
 import dev.kelvin.proto.migration.MigrationPhase;
@@ -38,6 +40,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -58,6 +61,7 @@ public final class SnapshotReplay implements AutoCloseable {
   private final ReplayRequests requests;
   private Store store;
   private JournalPosition position;
+  private UnaryOperator<JournalRecord> filter = entry -> entry;
 
   SnapshotReplay(Path snapshot, Path work, StoreConfig config) {
     this.config = config;
@@ -100,6 +104,14 @@ public final class SnapshotReplay implements AutoCloseable {
     return position.toBuilder().clearEvents().build();
   }
 
+  /**
+   * From now on, keeps the whole history of the keys with a prefix, and nothing else. The store is
+   * then only for questions about these keys.
+   */
+  public void keepHistoryOf(ByteString prefix) {
+    filter = new HistoryFilter(prefix);
+  }
+
   /** Applies the records of a page that are new, and not beyond a limit. */
   public void apply(ChangesResponse page, JournalPosition limit) {
     var at = page.getAfter();
@@ -133,7 +145,7 @@ public final class SnapshotReplay implements AutoCloseable {
           // one.
           requests.endRevision();
         }
-        requests.add(entry);
+        requests.add(filter.apply(entry));
         advance(at);
       }
     }

@@ -348,6 +348,13 @@ public final class WatchStream implements AutoCloseable {
     watches.roomAgain();
   }
 
+  /** The number of watches. */
+  public int size() {
+    synchronized (watches.lock) {
+      return watchers.size();
+    }
+  }
+
   Collection<Watcher> watchers() {
     return watchers.values();
   }

@@ -9,6 +9,7 @@ import dev.kelvin.membership.MemberChanges;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.memory.Plans;
 import dev.kelvin.peer.PeerMeters;
+import dev.kelvin.proto.care.ActivityResponse;
 import dev.kelvin.proto.care.StatusResponse;
 import dev.kelvin.proto.care.Vitals;
 import dev.kelvin.runtime.LocalMember;
@@ -174,6 +175,11 @@ public final class FakeNode implements Node {
 
   @Override
   public CompletableFuture<Map<Long, StatusResponse>> statuses() {
+    return CompletableFuture.completedFuture(Map.of());
+  }
+
+  @Override
+  public CompletableFuture<Map<Long, ActivityResponse>> activities() {
     return CompletableFuture.completedFuture(Map.of());
   }
 

@@ -77,7 +77,8 @@ class EveryCallIT {
       Auth/AuthEnable Auth/AuthDisable Auth/UserAdd Auth/UserGet Auth/UserList Auth/UserDelete
       Auth/UserChangePassword Auth/UserGrantRole Auth/UserRevokeRole Auth/RoleAdd Auth/RoleGet
       Auth/RoleList Auth/RoleDelete Auth/RoleGrantPermission Auth/RoleRevokePermission
-          History/Versions History/Snapshot History/Hold History/Changes History/Digest Migration/Status Migration/Replay""");
+          Console/Top History/Events
+      History/Versions History/Snapshot History/Hold History/Changes History/Digest Migration/Status Migration/Replay""");
 
   /** Bootstrap and Join change nothing at a member. Only TLS guards the last three. */
   private static final Map<String, Rule> PEER_PORT =
@@ -88,7 +89,7 @@ class EveryCallIT {
           "",
           """
       Care/Add Care/Promote Care/Remove Care/Update Care/Transfer Care/Leave Care/SetAside
-      Care/Recover Care/LogLevel Care/ResetRoot Care/SwitchFormat Peer/Join Peer/Hash""");
+      Care/Recover Care/LogLevel Care/ResetRoot Care/SwitchFormat Care/Activity Peer/Join Peer/Hash""");
 
   private static final Map<String, Rule> HTTP_API =
       rules(
@@ -101,7 +102,7 @@ class EveryCallIT {
       """
       {"key": "aw==", "name": "aw==", "lease": 7, "ID": 7, "TTL": 600, "compare": [{"key": "aw=="}],
        "create_request": {"key": "aw=="}, "leader": {"name": "aw==", "key": "aw==", "rev": 1, "lease": 7},
-       "peerURLs": ["http://127.0.0.1:1"], "peer_urls": ["http://127.0.0.1:1"], "incarnation": 1, "format": 4,
+       "peerURLs": ["http://127.0.0.1:1"], "peer_urls": ["http://127.0.0.1:1"], "incarnation": 1, "format": 6,
        "level": "info", "routing": {"forwarded": true}}""";
 
   private static final Pattern REFUSAL =

@@ -205,9 +205,8 @@ class RollingUpgrade {
     }
   }
 
-  /** Only these releases lack format 2. */
   @ParameterizedTest
-  @ValueSource(strings = {FIRST, SECOND})
+  @ValueSource(strings = {FIRST, SECOND, LAST})
   @Tag("release")
   void theFormatIsSwitchedOnlyWhenAllMembersCanFollow(String release) throws Exception {
     var released = launcher(release);
@@ -218,16 +217,16 @@ class RollingUpgrade {
       var at = "--node=" + first.peerAddress();
       Kv.put(first, "k", "before");
       for (var node : cluster.nodes) {
-        var refusal = kelvin.run("admin", "format", "2", at).err();
+        var refusal = kelvin.run("admin", "format", "3", at).err();
         assertTrue(refusal.contains("; upgrade "), refusal);
         node.stop();
         node.runs(NodeProcess.KELVIN).start().awaitReady();
       }
-      assertEquals("1\n", kelvin.ok("admin", "format", at));
+      assertEquals(release.equals(LAST) ? "2\n" : "1\n", kelvin.ok("admin", "format", at));
       first.await(
           "the switch",
           Duration.ofSeconds(20),
-          () -> kelvin.run("admin", "format", "2", at).out().equals("2\n"));
+          () -> kelvin.run("admin", "format", "3", at).out().equals("3\n"));
       assertTrue(kelvin.run("admin", "format", "1", at).err().contains("restore a snapshot"));
       cluster.awaitEqualHashes();
       late.runs(released).start("--join=" + first.peerAddress());

@@ -62,6 +62,8 @@ public final class BackupMain {
           case VERIFY -> TargetCommands.verify(context);
           case PRUNE -> TargetCommands.prune(context);
           case RESTORE -> RestoreCommand.run(context);
+          case HISTORY -> HistoryCommands.history(context);
+          case DIFF -> HistoryCommands.diff(context);
         };
       }
     } catch (UsageException | FailedException | NoEndpointException e) {

@@ -134,7 +134,8 @@ final class RestoreCommand {
       context.output().note("read " + point + " from timeline " + timeline.id());
       int exit =
           prefixRestore.run(
-              (key, end) -> new StoreCursor(store.replay().reader(), key, end), point.revision());
+              (key, end) -> new StoreCursor(store.replay().reader(), key, end, 0),
+              point.revision());
       context.output().writeResultFile(result(timeline, point, store, null));
       return exit;
     }

@@ -2,6 +2,7 @@ package dev.kelvin.backup.restore;
 
 import static dev.kelvin.store.model.JournalPositions.isBefore;
 
+import com.google.protobuf.ByteString;
 import dev.kelvin.backup.AtomicFile;
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.ProgressStream;
@@ -17,6 +18,7 @@ import dev.kelvin.backup.repository.Timeline;
 import dev.kelvin.error.FileErrors;
 import dev.kelvin.proto.history.ChangesResponse;
 import dev.kelvin.proto.history.HistoryStatus;
+import dev.kelvin.proto.history.JournalPosition;
 import dev.kelvin.proto.history.Lineage;
 import dev.kelvin.proto.history.Mark;
 import dev.kelvin.store.SnapshotReplay;
@@ -28,6 +30,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -144,6 +147,28 @@ public final class RestoredStore implements AutoCloseable {
             + " of "
             + goal.limit().getRevision());
     return isBefore(page.getThrough(), goal.limit()) || !isDated();
+  }
+
+  /**
+   * Applies the changes of a prefix, as {@link SnapshotReplay#keepHistoryOf} describes it.
+   *
+   * @return whether it has reached the end, or a point that is far enough
+   */
+  boolean followHistory(
+      Chain chain, ByteString prefix, JournalPosition end, Predicate<Point> farEnough)
+      throws IOException {
+    replay.keepHistoryOf(prefix);
+    chain.read(
+        replay.position(),
+        lineage(),
+        page -> {
+          replay.apply(page, end);
+          Marks.of(page).forEach(next -> mark = Marks.later(mark, next));
+          progress.accept(
+              "Reading: revision " + replay.reached().getRevision() + " of " + end.getRevision());
+          return !farEnough.test(point());
+        });
+    return !isBefore(replay.position(), end) || farEnough.test(point());
   }
 
   private boolean isDated() {

@@ -20,8 +20,12 @@ public final class StoreCursor implements KeySource.Cursor {
   private Iterator<KeyValue> piece;
   private boolean morePieces;
 
-  public StoreCursor(Reader store, ByteString key, ByteString end) {
-    range = store.cursor(RangeRequest.newBuilder().setKey(key).setRangeEnd(end).build(), 0);
+  /** Reads a revision, or the current one for 0. */
+  public StoreCursor(Reader store, ByteString key, ByteString end, long revision) {
+    range =
+        store.cursor(
+            RangeRequest.newBuilder().setKey(key).setRangeEnd(end).setRevision(revision).build(),
+            0);
     RangeCursor.Progress progress;
     do {
       progress = range.step(Integer.MAX_VALUE);

@@ -61,6 +61,11 @@ class BackupCommandsIT {
       var deleted = nodes.state();
       assertEquals(deleted, backup.restore());
 
+      var history = backup.run("history", "app/99999");
+      assertTrue(
+          history.out().matches("(?s).* delete .* create +- +value 99999\n"), history.toString());
+      var diff = backup.run("diff", "--prefix=app0", "--at=" + revision);
+      assertEquals("update app0\n- old\n+ new\n", diff.out(), diff.err());
       assertEquals(2, backup.run("restore", "--at=" + revision, "--prefix=app/").exit());
       assertEquals(deleted, nodes.state());
       var result = backup.run("restore", "--at=" + revision, "--prefix=app/", "--yes");

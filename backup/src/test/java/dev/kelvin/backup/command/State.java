@@ -48,7 +48,7 @@ record State(
 
   static State ofSnapshot(Path file, Path work) throws IOException {
     try (var replay = SnapshotReplay.open(file, work);
-        var cursor = new StoreCursor(replay.reader(), ALL, ALL)) {
+        var cursor = new StoreCursor(replay.reader(), ALL, ALL, 0)) {
       var keys = new ArrayList<KeyValue>();
       for (var key = cursor.next(); key != null; key = cursor.next()) {
         keys.add(key);

@@ -32,11 +32,13 @@ abstract class CacheOperation extends Operation {
 
   @Override
   public final void refuse(ApiError error) {
+    trace().refused(error);
     answer(ERROR);
   }
 
   @Override
   public void done(Outcome outcome) {
+    trace().done(outcome);
     answer(OK);
   }
 
@@ -134,6 +136,7 @@ abstract class CacheOperation extends Operation {
 
     @Override
     public void done(Outcome outcome) {
+      trace().done(outcome);
       var found = (RangeResponse) ((Outcome.Done) outcome).response();
       if (hold(found, 1)) {
         value = found.getKvsCount() == 0 ? null : found.getKvs(0).getValue();

@@ -2,6 +2,8 @@ package dev.kelvin.api.cache;
 
 import dev.kelvin.login.Caller;
 import dev.kelvin.memory.Reservation;
+import dev.kelvin.trace.Trace;
+import dev.kelvin.transport.ClientAddresses;
 import dev.kelvin.transport.CommonName;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -209,13 +211,15 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
     alone = operation.alone();
     operation.begin(
-        client == Caller.NOBODY ? Caller.named(CommonName.of(context.channel())) : client);
+        client == Caller.NOBODY ? Caller.named(CommonName.of(context.channel())) : client,
+        new Trace(meter.protocol(), ClientAddresses.of(context.channel()), operation.name()));
   }
 
   /** Called when the answer of an operation is known. */
   void answered(Operation operation) {
     if (closed) {
       budget.shrink(operation.held());
+      operation.trace().end();
       return;
     }
     if (operation.alone()) {
@@ -266,7 +270,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     long held = 0;
     do {
       var next = underWay.remove();
+      int before = out.writerIndex();
       next.encode(out);
+      next.trace().sent(out.writerIndex() - before);
+      next.trace().end();
       keys.written(next);
       reads.written(next);
       bytesUnderWay -= next.size();
@@ -381,6 +388,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
     for (var operation : underWay) {
       if (operation.answered() || operation.postponed()) {
+        operation.trace().end();
         budget.shrink(operation.held());
       }
     }

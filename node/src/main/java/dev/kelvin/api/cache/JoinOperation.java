@@ -26,16 +26,29 @@ final class JoinOperation extends CacheOperation {
   }
 
   @Override
+  String name() {
+    return "join";
+  }
+
+  @Override
   void begin() {
     var error = requests.admit(this, true);
     if (error != null) {
       refuse(error);
     } else {
-      requests.requireRoot(MemberAddRequest.getDefaultInstance(), this, this::join);
+      requests.requireRoot(
+          MemberAddRequest.newBuilder().addPeerURLs(address).build(), this, this::join);
     }
   }
 
   private void join() {
-    joins.join(name, address, joined -> executor().execute(() -> answer(joined ? OK : ERROR)));
+    joins.join(name, address, joined -> executor().execute(() -> finish(joined)));
+  }
+
+  private void finish(boolean joined) {
+    if (joined) {
+      trace().done();
+    }
+    answer(joined ? OK : ERROR);
   }
 }

@@ -14,6 +14,7 @@ import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.store.model.Outcome;
 import java.util.Base64;
+import java.util.Locale;
 import java.util.Optional;
 
 /** A get, put or delete of the JSON protocol. */
@@ -36,6 +37,11 @@ final class JsonHandler extends JsonOperation {
     this.node = node;
     this.requests = requests;
     this.request = request;
+  }
+
+  @Override
+  String name() {
+    return request.op().name().toLowerCase(Locale.ROOT);
   }
 
   @Override
@@ -101,6 +107,7 @@ final class JsonHandler extends JsonOperation {
 
   @Override
   public void done(Outcome outcome) {
+    trace().done(outcome);
     switch (outcome) {
       case Outcome.PutDone(long revision) -> revision(revision);
       case Outcome.Done(RangeResponse found) -> found(found);

@@ -49,6 +49,7 @@ abstract class JsonOperation extends Operation {
 
   @Override
   public final void refuse(ApiError error) {
+    trace().refused(error);
     refuse(code(error), error.text(), json -> {});
   }
 

@@ -28,7 +28,13 @@ final class LoginOperation extends JsonOperation {
   }
 
   @Override
+  String name() {
+    return "login";
+  }
+
+  @Override
   void begin() {
+    requests.access().describeLogin(login.user(), trace());
     var error = requests.admit(this, false);
     if (error != null) {
       refuse(error);
@@ -62,6 +68,7 @@ final class LoginOperation extends JsonOperation {
 
   private void succeed(Caller.LoggedIn user) {
     connection.client(user);
+    trace().done();
     answer(TcpServerMeter.Result.OK, json -> json.writeStringField("user", user.user()));
   }
 }

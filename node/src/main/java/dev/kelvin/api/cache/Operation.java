@@ -6,6 +6,7 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
 import dev.kelvin.memory.Reservation;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
+import dev.kelvin.trace.Trace;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.Executor;
 
@@ -20,6 +21,7 @@ abstract class Operation implements Exchange {
   private final int size;
   private int held;
   private Caller caller;
+  private Trace trace = Trace.NONE;
   private int valueBytes;
   private long revision;
   private boolean overlapping;
@@ -136,8 +138,15 @@ abstract class Operation implements Exchange {
     return false;
   }
 
+  /** The name of the request in the request log. */
+  String name() {
+    return write ? "put" : "get";
+  }
+
   /** Starts the request for a client. */
-  final void begin(Caller client) {
+  final void begin(Caller client, Trace begun) {
+    trace = begun;
+    trace.received(1, size);
     caller = client;
     begin();
   }
@@ -158,6 +167,11 @@ abstract class Operation implements Exchange {
   @Override
   public final Caller caller() {
     return caller;
+  }
+
+  @Override
+  public final Trace trace() {
+    return trace;
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.store.model.Outcome;
+import dev.kelvin.trace.Trace;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
@@ -23,6 +24,11 @@ public interface Exchange {
 
   /** Who the client says it is. Any thread. */
   Caller caller();
+
+  /** Takes notes for the request log. */
+  default Trace trace() {
+    return Trace.NONE;
+  }
 
   /**
    * Runs an action on the executor if the client cancels the request before it is answered. Meant

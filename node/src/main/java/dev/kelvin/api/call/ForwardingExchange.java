@@ -4,6 +4,7 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.store.model.Outcome;
+import dev.kelvin.trace.Trace;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
@@ -28,6 +29,11 @@ public interface ForwardingExchange extends Exchange {
   @Override
   default Caller caller() {
     return exchange().caller();
+  }
+
+  @Override
+  default Trace trace() {
+    return exchange().trace();
   }
 
   @Override

@@ -8,6 +8,7 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Authenticator;
 import dev.kelvin.login.Caller;
 import dev.kelvin.runtime.Node;
+import dev.kelvin.trace.Trace;
 
 /**
  * Decides what clients may do, as far as this node knows it now: it may not have applied the latest
@@ -55,6 +56,27 @@ public final class Access {
     return user == null
         ? caller
         : new Caller.LoggedIn(user.getName(), user.getPasswordHash(), client.revision());
+  }
+
+  /**
+   * Returns the name of a client, or an empty text. While authentication is off, only a certificate
+   * gives one.
+   */
+  public String user(Caller caller) {
+    var state = state();
+    return state.enabled() || caller instanceof Caller.Named
+        ? authenticator.identify(caller, state).user()
+        : "";
+  }
+
+  /** Tells a trace what is asked for, and by whom. */
+  public void describe(MessageLite request, Trace trace, Caller caller) {
+    trace.describe(request, () -> user(caller));
+  }
+
+  /** Tells a trace whose password was wrong. An unknown name stays out: it may be a password. */
+  public void describeLogin(String name, Trace trace) {
+    trace.identify(() -> state().user(name) == null ? "" : name);
   }
 
   /** Returns the refusal of a request; null if the client may make it. */

@@ -1,5 +1,6 @@
 package dev.kelvin.api.etcd;
 
+import dev.kelvin.transport.ClientAddresses;
 import dev.kelvin.transport.FileDescriptors;
 import dev.kelvin.transport.PortTls;
 import io.grpc.Status;
@@ -87,6 +88,7 @@ final class HttpRelay {
     while (pipeline.last() != context.handler()) {
       pipeline.removeLast();
     }
+    ClientAddresses.relay(client, server);
     tls.relayMark().ifPresent(mark -> server.write(mark.bytes()));
     pipeline.replace(context.handler(), null, new Side(server));
     client.config().setAutoRead(true);

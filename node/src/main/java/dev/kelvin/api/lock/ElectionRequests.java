@@ -3,6 +3,7 @@ package dev.kelvin.api.lock;
 import dev.kelvin.api.RequestHandler;
 import dev.kelvin.api.call.Exchange;
 import dev.kelvin.api.call.InnerExchange;
+import dev.kelvin.api.check.Access;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
@@ -32,7 +33,12 @@ public final class ElectionRequests {
     this.requests = requests;
   }
 
+  public Access access() {
+    return requests.access();
+  }
+
   public void campaign(CampaignRequest request, Exchange exchange) {
+    requests.describe(request, exchange);
     if (!claims.admitted(exchange)) {
       return;
     }
@@ -63,6 +69,7 @@ public final class ElectionRequests {
   }
 
   public void proclaim(ProclaimRequest request, Exchange exchange) {
+    requests.describe(request, exchange);
     if (!claims.admitted(exchange)) {
       return;
     }
@@ -94,6 +101,7 @@ public final class ElectionRequests {
   }
 
   public void resign(ResignRequest request, Exchange exchange) {
+    requests.describe(request, exchange);
     if (!claims.admitted(exchange)) {
       return;
     }
@@ -117,6 +125,7 @@ public final class ElectionRequests {
   }
 
   public void leader(LeaderRequest request, Exchange exchange) {
+    requests.describe(request, exchange);
     if (!claims.admitted(exchange)) {
       return;
     }

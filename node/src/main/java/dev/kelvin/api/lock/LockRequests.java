@@ -25,6 +25,7 @@ public final class LockRequests {
   }
 
   public void lock(LockRequest request, Exchange exchange) {
+    requests.describe(request, exchange);
     if (!claims.admitted(exchange)) {
       return;
     }
@@ -46,6 +47,7 @@ public final class LockRequests {
   }
 
   public void unlock(UnlockRequest request, Exchange exchange) {
+    requests.describe(request, exchange);
     if (!claims.admitted(exchange)) {
       return;
     }

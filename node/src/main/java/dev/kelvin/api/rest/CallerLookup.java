@@ -9,6 +9,7 @@ import dev.kelvin.memory.Pool;
 import dev.kelvin.memory.Reservation;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.users.User;
+import dev.kelvin.trace.Trace;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +29,7 @@ final class CallerLookup {
 
   private final HttpServerRequest http;
   private final RequestHandler requests;
+  private final Trace trace;
   private final Executor executor;
   private final Consumer<Caller> next;
   private final Consumer<ApiError> refused;
@@ -42,11 +44,13 @@ final class CallerLookup {
   CallerLookup(
       HttpServerRequest http,
       RequestHandler requests,
+      Trace trace,
       Executor executor,
       Consumer<Caller> next,
       Consumer<ApiError> refused) {
     this.http = http;
     this.requests = requests;
+    this.trace = trace;
     this.executor = executor;
     this.next = next;
     this.refused = refused;
@@ -85,6 +89,7 @@ final class CallerLookup {
       refused.accept(ApiError.WRONG_PASSWORD);
       return;
     }
+    requests.access().describeLogin(text.substring(0, colon), trace);
     body = requests.memory().pool(Pool.REQUESTS).reserveSmall();
     if (body.admit(http.bytesRead())) {
       check(text.substring(0, colon), text.substring(colon + 1));

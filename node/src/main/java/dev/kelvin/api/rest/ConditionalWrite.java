@@ -51,6 +51,7 @@ final class ConditionalWrite {
             .addAllCompare(misses)
             .addSuccess(look)
             .addFailure(RequestOp.newBuilder().setRequestTxn(txn));
+    requests.describe(txn.build(), exchange);
     send(
         inverse.build(),
         requests,

@@ -10,6 +10,7 @@ import io.vertx.core.http.HttpServerResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -61,6 +62,7 @@ final class EventStream extends OutboundQueue<EventStream.Item> implements Watch
   private final Executor executor;
   private final Executor nextTurn;
   private final Supplier<ApiError> refusal;
+  private final LongConsumer sentBytes;
   private final long start;
 
   /**
@@ -100,6 +102,7 @@ final class EventStream extends OutboundQueue<EventStream.Item> implements Watch
       Executor executor,
       Executor nextTurn,
       Supplier<ApiError> refusal,
+      LongConsumer sentBytes,
       long start) {
     super(executor);
     this.response = response;
@@ -108,6 +111,7 @@ final class EventStream extends OutboundQueue<EventStream.Item> implements Watch
     this.executor = executor;
     this.nextTurn = nextTurn;
     this.refusal = refusal;
+    this.sentBytes = sentBytes;
     this.start = start;
   }
 
@@ -231,6 +235,7 @@ final class EventStream extends OutboundQueue<EventStream.Item> implements Watch
                 reading = true;
               });
     }
+    sentBytes.accept(bytes.length);
     turnBytes += bytes.length;
     if (turnBytes >= TURN_BYTES) {
       nextTurn.execute(

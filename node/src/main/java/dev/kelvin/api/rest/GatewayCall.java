@@ -7,6 +7,7 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.memory.MemoryPlan;
 import dev.kelvin.memory.Pool;
 import dev.kelvin.memory.Reservation;
+import dev.kelvin.transport.ClientAddresses;
 import dev.kelvin.transport.GrpcFraming;
 import dev.kelvin.transport.VertxInternals;
 import io.grpc.MethodDescriptor;
@@ -130,8 +131,9 @@ final class GatewayCall implements InnerConnection.Listener {
     forward("Grpc-Metadata-Hasleader", "hasleader", headers);
     forward(HttpHeaders.AUTHORIZATION, "authorization", headers);
     forward("Grpc-Metadata-Token", "token", headers);
-    var eventLoop = VertxInternals.handlerContext(request).channel().eventLoop();
-    call = InnerConnection.call(eventLoop, services, headers, messages, this);
+    var client = VertxInternals.handlerContext(request).channel();
+    headers.add(ClientAddresses.GATEWAY_HEADER, ClientAddresses.of(client).toString());
+    call = InnerConnection.call(client.eventLoop(), services, headers, messages, this);
   }
 
   private void forward(CharSequence header, String key, Http2Headers headers) {

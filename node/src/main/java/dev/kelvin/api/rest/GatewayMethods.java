@@ -84,6 +84,7 @@ final class GatewayMethods {
       // Kelvin's own, for the console.
       case "history/versions" -> HistoryGrpc.getVersionsMethod();
       case "history/revision" -> HistoryGrpc.getRevisionAtMethod();
+      case "console/top" -> ConsoleGrpc.getTopMethod();
       case "console/overview" -> ConsoleGrpc.getOverviewMethod();
       case "console/folder" -> ConsoleGrpc.getFolderMethod();
       case "console/usage" -> ConsoleGrpc.getUsageMethod();

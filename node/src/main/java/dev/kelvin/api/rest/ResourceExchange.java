@@ -6,6 +6,7 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.store.model.Outcome;
+import dev.kelvin.trace.Trace;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.http.HttpServerRequest;
 import jakarta.ws.rs.core.Response;
@@ -42,13 +43,29 @@ final class ResourceExchange {
       Function<ApiError, Response> refusal) {
     return Uni.createFrom()
         .emitter(
-            emitter ->
-                start(
-                    http,
-                    requests,
-                    request,
-                    outcome -> emitter.complete(response.apply(outcome)),
-                    error -> emitter.complete(refusal.apply(error))));
+            emitter -> {
+              var trace = HttpTraces.begin(http);
+              trace.received(1, http.bytesRead());
+              start(
+                  http,
+                  requests,
+                  trace,
+                  request,
+                  outcome -> {
+                    trace.done(outcome);
+                    trace.sent(
+                        outcome instanceof Outcome.Done done
+                            ? done.response().getSerializedSize()
+                            : 0);
+                    trace.end();
+                    emitter.complete(response.apply(outcome));
+                  },
+                  error -> {
+                    trace.refused(error);
+                    trace.end();
+                    emitter.complete(refusal.apply(error));
+                  });
+            });
   }
 
   /**
@@ -58,6 +75,7 @@ final class ResourceExchange {
   private static void start(
       HttpServerRequest http,
       RequestHandler requests,
+      Trace trace,
       Consumer<Exchange> request,
       Consumer<Outcome> answer,
       Consumer<ApiError> refusal) {
@@ -66,20 +84,21 @@ final class ResourceExchange {
     Consumer<ApiError> refused =
         error -> {
           if (off && error.equals(ApiError.USER_EMPTY) && requests.access().isOn()) {
-            start(http, requests, request, answer, refusal);
+            start(http, requests, trace, request, answer, refusal);
           } else {
             refusal.accept(error);
           }
         };
     Consumer<Caller> next =
-        caller -> request.accept(new HttpExchange(http, executor, caller, answer, refused));
-    new CallerLookup(http, requests, executor, next, refused).start();
+        caller -> request.accept(new HttpExchange(http, executor, caller, trace, answer, refused));
+    new CallerLookup(http, requests, trace, executor, next, refused).start();
   }
 
   private record HttpExchange(
       HttpServerRequest http,
       Executor executor,
       Caller caller,
+      Trace trace,
       Consumer<Outcome> answer,
       Consumer<ApiError> refused)
       implements Exchange {

@@ -10,6 +10,7 @@ import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.runtime.LocalMember;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.store.model.KeyPrefix;
+import dev.kelvin.trace.Trace;
 import dev.kelvin.watch.WatchRequest;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
@@ -131,17 +132,23 @@ public class WatchRoutes {
     }
     // The client may watch from a revision that does not exist yet, but not go on from one.
     boolean known = start == from || heard <= member().reader().revision();
+    var trace = HttpTraces.begin(http).asStream();
+    context.addEndHandler(_ -> trace.end());
     new CallerLookup(
             http,
             requests,
+            trace,
             RequestEventLoop.current(),
-            caller -> check(context, new Wanted(watch, heartbeat, caller), known),
-            refusal -> refuse(context, Problem.of(refusal)))
+            caller -> check(context, new Wanted(watch, heartbeat, caller, trace), known),
+            refusal -> {
+              trace.refused(refusal);
+              refuse(context, Problem.of(refusal));
+            })
         .start();
   }
 
   /** What a client asks for. */
-  private record Wanted(WatchRequest watch, long heartbeat, Caller caller) {
+  private record Wanted(WatchRequest watch, long heartbeat, Caller caller, Trace trace) {
     /** Returns the request that needs the same right. */
     RangeRequest range() {
       return RangeRequest.newBuilder().setKey(watch.key()).setRangeEnd(watch.rangeEnd()).build();
@@ -152,13 +159,18 @@ public class WatchRoutes {
    * @param known whether this node has reached the revision from which the client goes on
    */
   private void check(RoutingContext context, Wanted wanted, boolean known) {
+    wanted.trace.identify(() -> requests.access().user(wanted.caller));
+    wanted.trace.received(1, 0);
     var exchange =
         new InnerExchange<>(
             RequestEventLoop.current(),
             wanted.caller,
             RangeResponse.class,
             _ -> {},
-            refusal -> refuse(context, Problem.of(refusal)));
+            refusal -> {
+              wanted.trace.watch(wanted.range(), refusal);
+              refuse(context, Problem.of(refusal));
+            });
     requests.require(
         wanted.range(),
         exchange,
@@ -220,6 +232,7 @@ public class WatchRoutes {
             RequestEventLoop.current(),
             task -> vertx.setTimer(1, _ -> task.run()),
             () -> access.refusal(range, client),
+            wanted.trace::sent,
             watch.start());
     var stream = member.watches().open(events);
     if (stream.isEmpty()) {
@@ -227,6 +240,8 @@ public class WatchRoutes {
     }
     events.begin(stream.get());
     streams.add(events);
+    wanted.trace.watch(range, null);
+    wanted.trace.countWatches(() -> 1);
     long heartbeats = vertx.setPeriodic(wanted.heartbeat * 1000, _ -> events.heartbeat());
     long checks =
         vertx.setPeriodic(STUCK_MILLIS, _ -> events.endIfStuck(member.watches().starved()));

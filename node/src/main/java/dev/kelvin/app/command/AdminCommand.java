@@ -41,6 +41,7 @@ import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.care.StatusResponse;
 import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.proto.care.TransferRequest;
+import dev.kelvin.store.command.CommandCodec;
 import dev.kelvin.tls.ChannelSecurity;
 import dev.kelvin.tls.TlsFailure;
 import io.grpc.Status;
@@ -311,9 +312,10 @@ final class AdminCommand {
     if (wanted.orElse(format) == format) {
       return format;
     }
-    if (status.getClusterFormat() == 0) {
+    if (wanted.get() > format && status.getFormat() < CommandCodec.ofClusterFormat(wanted.get())) {
       throw Status.FAILED_PRECONDITION
-          .withDescription("its release has only format 1; upgrade all members first")
+          .withDescription(
+              "its release has no format " + wanted.get() + "; upgrade all members first")
           .asRuntimeException();
     }
     return node.switchFormat(

@@ -119,6 +119,9 @@ public final class EtcdTranslation {
       case WATCH_PROGRESS_NOTIFY_INTERVAL, CORRUPT_CHECK_TIME -> duration(text);
       case GRPC_KEEPALIVE_MIN_TIME, GRPC_KEEPALIVE_INTERVAL, GRPC_KEEPALIVE_TIMEOUT ->
           text.startsWith("-") ? "0" : duration(text);
+      // For etcd, 0 is the default.
+      case WARNING_UNARY_REQUEST_DURATION, WARNING_APPLY_DURATION ->
+          text.matches("0[a-z]*") ? flag.option().orElseThrow().standard() : duration(text);
       case QUOTA_BACKEND_BYTES -> text.startsWith("-") ? "0" : text;
       // For numbers out of range, etcd takes its defaults, which are Kelvin's, too.
       case AUTH_TOKEN_TTL -> text.equals("0") ? ServerOption.AUTH_TOKEN_TTL.standard() : text;

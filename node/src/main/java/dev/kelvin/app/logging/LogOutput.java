@@ -1,12 +1,15 @@
 package dev.kelvin.app.logging;
 
 import dev.kelvin.app.options.LogTarget;
+import dev.kelvin.app.options.RequestLogOptions;
+import dev.kelvin.trace.RequestLog;
 import java.io.ByteArrayOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +29,9 @@ public final class LogOutput extends OutputStream {
 
   private static volatile LogOutput out;
   private static volatile LogOutput err;
+
+  /** It has a queue of its own, so that its lines never displace those of the node. */
+  private static volatile LogOutput requests;
 
   private final OutputStream reader;
   private final int mostWaiting;
@@ -65,7 +71,7 @@ public final class LogOutput extends OutputStream {
    * Redirects standard output and standard error of this process. Must be called before the first
    * logger is created.
    */
-  public static void install(LogTarget target) {
+  public static void install(LogTarget target, RequestLogOptions requestLog) {
     OutputStream stdout = new FileOutputStream(FileDescriptor.out);
     OutputStream stderr = new FileOutputStream(FileDescriptor.err);
     out =
@@ -74,6 +80,14 @@ public final class LogOutput extends OutputStream {
     err =
         new LogOutput(
             target.stderr() ? withFile(stderr, target) : stderr, MOST_WAITING, LogOutput::tell);
+    var requestReader = (target.stderr() ? err : out).reader;
+    requests =
+        new LogOutput(
+            withFile(
+                requestReader, new LogTarget(false, false, requestLog.file(), target.rotation())),
+            MOST_WAITING,
+            LogOutput::tellOfRequests);
+    RequestLog.install(requestLog.settings(), requestLog.on() ? requests::println : _ -> {});
     System.setOut(new PrintStream(out, false, System.out.charset()));
     System.setErr(new PrintStream(err, false, System.err.charset()));
     Runtime.getRuntime().addShutdownHook(new Thread(LogOutput::drain, "kelvin-log-end"));
@@ -96,6 +110,16 @@ public final class LogOutput extends OutputStream {
     Logger.getLogger("kelvin.log").warnf("%d log lines were dropped: nobody read them", lines);
   }
 
+  private static void tellOfRequests(long lines) {
+    Logger.getLogger("kelvin.log")
+        .warnf("%d lines of the request log were dropped: nobody read them", lines);
+  }
+
+  private void println(String line) {
+    var bytes = (line + "\n").getBytes(StandardCharsets.UTF_8);
+    write(bytes, 0, bytes.length);
+  }
+
   /**
    * Waits until the reader has taken everything that was printed, but no longer than {@link
    * #LAST_MILLIS} ms. Called before the process ends.
@@ -105,6 +129,7 @@ public final class LogOutput extends OutputStream {
       long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LAST_MILLIS);
       out.drain(end);
       err.drain(end);
+      requests.drain(end);
     }
   }
 
@@ -122,6 +147,11 @@ public final class LogOutput extends OutputStream {
   /** Returns the number of lines that were dropped since the process started. */
   public static long droppedLines() {
     return out == null ? 0 : out.dropped() + err.dropped();
+  }
+
+  /** As {@link #droppedLines}, for the request log. */
+  public static long droppedRequestLines() {
+    return requests == null ? 0 : requests.dropped();
   }
 
   synchronized long dropped() {
@@ -194,8 +224,11 @@ public final class LogOutput extends OutputStream {
       while (true) {
         var next = next();
         try {
-          reader.write(next);
-          reader.flush();
+          // The request log can have the same reader, and a pipe mixes long lines.
+          synchronized (reader) {
+            reader.write(next);
+            reader.flush();
+          }
         } catch (IOException e) {
           // The reader has closed the pipe. The node continues without it.
           lost();

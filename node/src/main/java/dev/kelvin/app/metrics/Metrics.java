@@ -24,6 +24,7 @@ import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.runtime.LocalMember;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.store.Reader;
+import dev.kelvin.trace.RequestLog;
 import dev.kelvin.watch.Watches;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.exporter.common.TextFormat;
@@ -91,6 +92,10 @@ public class Metrics {
         "kelvin_log_lines_dropped_total",
         "Log lines that were dropped because nobody read them.",
         LogOutput.droppedLines());
+    page.counter(
+        "kelvin_request_log_lines_dropped_total",
+        "Lines of the request log that nobody read, or that were beyond the limit for slow requests.",
+        LogOutput.droppedRequestLines() + RequestLog.current().omittedLines());
     ProcessMetrics.write(page);
     var rest = new StringWriter();
     TextFormat.write004(rest, jvm.metricFamilySamples());

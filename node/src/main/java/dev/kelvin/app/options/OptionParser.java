@@ -135,6 +135,7 @@ public final class OptionParser {
         get(ServerOption.LOG_LEVEL, OptionParser::level),
         logFormat(),
         LogTarget.parse(this),
+        RequestLogOptions.parse(this),
         restoration(bootstrap));
   }
 
@@ -205,8 +206,8 @@ public final class OptionParser {
    * @throws IllegalArgumentException if this release has no such format
    */
   public static int clusterFormat(String text) {
-    if (!text.matches("[12]")) {
-      throw new IllegalArgumentException("must be 1 or 2");
+    if (!text.matches("[123]")) {
+      throw new IllegalArgumentException("must be 1, 2 or 3");
     }
     return Integer.parseInt(text);
   }

@@ -74,6 +74,7 @@ public record Options(
     String logLevel,
     LogFormat logFormat,
     LogTarget logTarget,
+    RequestLogOptions requestLog,
     Optional<Restoration> restoration) {
   public Options {
     join = List.copyOf(join);

@@ -160,7 +160,7 @@ public enum ServerOption {
       "cluster-format",
       "NUMBER",
       "auto",
-      "Format of a cluster that this node creates: 1 admits versions before 0.3.0. auto is 2, or that of a snapshot. To switch: kelvin admin format."),
+      "Format of a cluster that this node creates: 1 admits versions before 0.3.0, and 2 those before 0.4.0. auto is 3, or that of a snapshot. To switch: kelvin admin format."),
   FROM_SNAPSHOT(
       "from-snapshot",
       "FILE",
@@ -383,7 +383,29 @@ public enum ServerOption {
       "log-rotation",
       "FIELD=NUMBER,...",
       "",
-      "Begin a new log file at maxsize MiB, and keep maxbackups old ones for maxage days. Default: never.");
+      "Begin a new log file at maxsize MiB, and keep maxbackups old ones for maxage days. Default: never."),
+  REQUEST_LOG(
+      "request-log",
+      "OUTPUT",
+      "log",
+      "Where the JSON lines of the request log are written: log for among the log lines, a file with / in its name, or off."),
+  REQUEST_LOG_SLOW(
+      "request-log-slow", "DURATION", "300ms", "Log the requests that take longer. 0 logs none."),
+  REQUEST_LOG_SLOW_APPLY(
+      "request-log-slow-apply",
+      "DURATION",
+      "100ms",
+      "Log the batches of writes that the store takes longer to apply. 0 logs none."),
+  REQUEST_LOG_WRITES(
+      "request-log-writes",
+      "PREFIX,...",
+      "",
+      "Log the writes of keys with these prefixes. * stands for all keys, and \\x2c for a comma."),
+  REQUEST_LOG_READS(
+      "request-log-reads",
+      "PREFIX,...",
+      "",
+      "Log the reads and watches of keys with these prefixes.");
 
   private final String key;
   private final String form;

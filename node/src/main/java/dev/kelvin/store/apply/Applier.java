@@ -28,6 +28,7 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import dev.kelvin.proto.history.Author;
 import dev.kelvin.proto.history.HoldRequest;
 import dev.kelvin.proto.history.Mark;
 import dev.kelvin.proto.journal.JournalState;
@@ -76,6 +77,11 @@ public final class Applier {
 
   /** Whoever made the current request. */
   private Principal client;
+
+  /** The author of the changes that follow. */
+  private String user;
+
+  private Author.Cause cause;
 
   /**
    * Maximum bytes of keys and values in one answer. The servers measure an answer before they
@@ -177,6 +183,7 @@ public final class Applier {
   Outcome apply(Command command, long term, boolean wanted) {
     changes = 0;
     client = command.client();
+    author(client.user(), Author.Cause.REQUEST);
     longestEntry = Math.max(longestEntry, command.payload().size());
     answerLeft = MAX_ANSWER;
     try {
@@ -204,7 +211,8 @@ public final class Applier {
             case HOLD ->
                 journal.hold(parse(HoldRequest.parser(), command), cluster.id(), state.revision());
             case REPLAY ->
-                new Replay(this, journal, base, rows).run(parse(ReplayRequest.parser(), command));
+                new Replay(this, journal, base, rows, client)
+                    .run(parse(ReplayRequest.parser(), command));
             case MEMBER -> member(command.payload().toByteArray());
             // Parts of it are stored, and other releases store their unknown fields, too.
             case AUTH -> changeUsers(AuthCommand.parseFrom(command.payload()));
@@ -225,6 +233,12 @@ public final class Applier {
           default -> journal.isCopy() && Alarms.changes(command) ? ApiError.MIGRATING : null;
         };
     return refusal == null ? alarms.refusal(command) : refusal;
+  }
+
+  /** Sets the author of the next revision. */
+  void author(String name, Author.Cause how) {
+    user = name;
+    cause = how;
   }
 
   /** Makes a revision the current one. The next change begins the one after it. */
@@ -270,6 +284,9 @@ public final class Applier {
   }
 
   private Outcome txnRequest(TxnRequest request, boolean wanted) {
+    if (request.getUndo()) {
+      cause = Author.Cause.UNDO;
+    }
     var error = refusal(rights -> rights.txn(request));
     return error == null ? new Txn(this, wanted).run(request) : new Outcome.Failed(error);
   }
@@ -437,6 +454,9 @@ public final class Applier {
 
   private void write(ByteString key, Version version, Version previous) {
     state.write(key, version, previous);
+    if (changes == 0) {
+      journal.author(version.mod(), user, cause);
+    }
     if (told != null) {
       told.add(change(key, version, previous));
     }
@@ -497,6 +517,7 @@ public final class Applier {
   }
 
   private Outcome revoke(LeaseRevokeRequest request) {
+    cause = Author.Cause.LEASE_REVOCATION;
     var error = refusal(rights -> rights.revoke(request.getID()));
     if (error == null && !end(request.getID())) {
       error = ApiError.LEASE_NOT_FOUND;
@@ -509,6 +530,7 @@ public final class Applier {
   }
 
   private Outcome expire(LeaseCommand.Expire command, long term) {
+    cause = Author.Cause.LEASE_EXPIRY;
     var refusal = refuse(command, term);
     if (refusal == null && !end(command.lease())) {
       refusal = ApiError.LEASE_NOT_FOUND;

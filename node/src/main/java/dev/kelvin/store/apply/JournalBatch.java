@@ -2,6 +2,7 @@ package dev.kelvin.store.apply;
 
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.care.SwitchFormatRequest;
+import dev.kelvin.proto.history.Author;
 import dev.kelvin.proto.history.HoldRequest;
 import dev.kelvin.proto.history.JournalPosition;
 import dev.kelvin.proto.history.JournalRecord;
@@ -54,17 +55,36 @@ final class JournalBatch {
   }
 
   Outcome switchFormat(SwitchFormatRequest request, ClusterState cluster, long revision) {
+    int format = request.getClusterFormat();
     var refusal =
-        request.getClusterFormat() == Journals.FORMAT
-            ? CommandCodec.refusal(CommandCodec.JOURNAL, cluster)
+        format >= Journals.FORMAT && format <= Journals.NEWEST_FORMAT
+            ? CommandCodec.refusal(CommandCodec.ofClusterFormat(format), cluster)
             : ApiError.MALFORMED;
     if (refusal != null) {
       return new Outcome.Failed(refusal);
     }
     if (!Journals.isOn(state)) {
-      state.setClusterFormat(Journals.FORMAT).setFirstRevision(revision);
+      state.setClusterFormat(format).setFirstRevision(revision);
+    } else if (format > state.getClusterFormat()) {
+      raiseFormat(format);
+      add(revision, entry -> entry.setClusterFormat(format));
     }
     return new Outcome.Done(request);
+  }
+
+  void raiseFormat(int format) {
+    state.setClusterFormat(Math.max(format, state.getClusterFormat()));
+  }
+
+  /** Notes the author of a revision. It takes a row only if the one before has another. */
+  void author(long revision, String user, Author.Cause cause) {
+    var last = state.getLastAuthor();
+    boolean same = state.hasLastAuthor() && last.getCause() == cause && last.getUser().equals(user);
+    if (!same && Journals.hasAuthors(state)) {
+      var author = Author.newBuilder().setUser(user).setCause(cause).build();
+      state.setLastAuthor(author);
+      rows.put(RowFormat.numbered(RowFormat.AUTHOR, revision), author.toByteArray());
+    }
   }
 
   /** Notes a change that no event shows. A command has at most one. */

@@ -2,6 +2,8 @@ package dev.kelvin.store.apply;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kelvin.auth.AuthChanges;
+import dev.kelvin.auth.Principal;
+import dev.kelvin.proto.history.Author;
 import dev.kelvin.proto.history.JournalRecord;
 import dev.kelvin.proto.migration.MigrationPhase;
 import dev.kelvin.proto.migration.MigrationState;
@@ -25,13 +27,18 @@ final class Replay {
   private final DatabaseSource base;
   private final RowBatch rows;
 
+  /** The author of the events that name none. */
+  private final Author migration;
+
   /** The revision of the store before the request. */
   private final long afterRevision;
 
   /** The revision whose events are being written. */
   private long revision;
 
-  Replay(Applier applier, JournalBatch journal, DatabaseSource base, RowBatch rows) {
+  Replay(
+      Applier applier, JournalBatch journal, DatabaseSource base, RowBatch rows, Principal client) {
+    migration = Author.newBuilder().setUser(client.user()).setCause(Author.Cause.MIGRATION).build();
     this.applier = applier;
     this.journal = journal;
     this.base = base;
@@ -100,7 +107,12 @@ final class Replay {
     }
     var leases = applier.leases();
     switch (entry.getChangeCase()) {
-      case EVENT -> applier.write(entry.getEvent());
+      case EVENT -> {
+        var author = entry.hasAuthor() ? entry.getAuthor() : migration;
+        applier.author(author.getUser(), author.getCause());
+        applier.write(entry.getEvent());
+      }
+      case CLUSTER_FORMAT -> journal.raiseFormat(entry.getClusterFormat());
       case GRANT -> {
         // The key of an earlier lease with this ID may just have ended it.
         leases.settle();

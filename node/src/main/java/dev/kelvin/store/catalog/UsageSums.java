@@ -6,6 +6,7 @@ import dev.kelvin.proto.console.Tally;
 import dev.kelvin.proto.console.UsageCursor;
 import dev.kelvin.proto.console.UsageReport;
 import dev.kelvin.store.model.Version;
+import dev.kelvin.store.scan.AuthorRows;
 import dev.kelvin.store.scan.DatabaseSource;
 import dev.kelvin.store.scan.JournalRows;
 import java.util.List;
@@ -109,7 +110,12 @@ final class UsageSums {
     // Of compacted revisions, only some versions are left.
     revisions.headMap(source.compact(), true).clear();
     var times = new JournalRows(source);
-    revisions.forEach((revision, summary) -> summary.setTimeMillis(times.timeMillis(revision)));
+    var authors = new AuthorRows(source);
+    revisions.forEach(
+        (revision, summary) -> {
+          summary.setTimeMillis(times.timeMillis(revision));
+          authors.of(revision).ifPresent(summary::setAuthor);
+        });
     return report();
   }
 

@@ -1,9 +1,11 @@
 package dev.kelvin.store.command;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.kelvin.auth.AuthState;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.proto.journal.JournalState;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.Journals;
@@ -22,7 +24,7 @@ import java.nio.charset.StandardCharsets;
  */
 public final class CommandCodec {
   /** The newest format version that this release reads. */
-  public static final int CURRENT = 5;
+  public static final int CURRENT = 6;
 
   /** The first format version with users and roles. */
   public static final int USERS = 2;
@@ -32,6 +34,9 @@ public final class CommandCodec {
 
   /** The format version that all members must read before a cluster gets a second learner. */
   public static final int LEARNERS = 5;
+
+  /** The format version that the members of a cluster with authors must read. */
+  public static final int AUTHORS = 6;
 
   private static final int EXTENSION = 26;
   private static final int HEADER = EXTENSION + 2;
@@ -56,12 +61,27 @@ public final class CommandCodec {
   }
 
   /** Returns the format version in which a command is written. */
-  public static int version(CommandKind kind, Principal client) {
+  public static int version(CommandKind kind, Principal client, byte[] payload) {
     return switch (kind) {
-      case FORMAT, MARK, HOLD, REPLAY -> JOURNAL;
+      case FORMAT -> ofSwitch(payload);
+      case MARK, HOLD, REPLAY -> JOURNAL;
       case AUTH -> USERS;
       default -> client.isNobody() ? 1 : USERS;
     };
+  }
+
+  /** A release that cannot follow a switch must stop at its entry, and not just refuse it. */
+  private static int ofSwitch(byte[] payload) {
+    try {
+      return ofClusterFormat(SwitchFormatRequest.parseFrom(payload).getClusterFormat());
+    } catch (InvalidProtocolBufferException e) {
+      return JOURNAL;
+    }
+  }
+
+  /** Returns the format version that the members of a cluster must read. */
+  public static int ofClusterFormat(int format) {
+    return format > Journals.FORMAT ? AUTHORS : JOURNAL;
   }
 
   /** Encodes the data of an entry that a node proposes on its own behalf. */
@@ -78,7 +98,7 @@ public final class CommandCodec {
       long request,
       Principal client,
       byte[] payload) {
-    int version = version(kind, client);
+    int version = version(kind, client, payload);
     var extension = version == 1 ? NONE : extension(client);
     var data = new byte[HEADER + extension.length + payload.length];
     data[0] = (byte) version;
@@ -168,7 +188,11 @@ public final class CommandCodec {
                 .formatted(
                     member.id(),
                     member.name(),
-                    version == USERS ? "users and roles" : "cluster format 2"));
+                    switch (version) {
+                      case USERS -> "users and roles";
+                      case AUTHORS -> "cluster format 3";
+                      default -> "cluster format 2";
+                    }));
       }
     }
     return null;
@@ -179,6 +203,8 @@ public final class CommandCodec {
     if (users.used() && version < USERS) {
       return ApiError.MEMBER_TOO_OLD;
     }
-    return Journals.isOn(journal) && version < JOURNAL ? ApiError.FORMAT_TOO_NEW : null;
+    return Journals.isOn(journal) && version < ofClusterFormat(journal.getClusterFormat())
+        ? ApiError.FORMAT_TOO_NEW
+        : null;
   }
 }

@@ -35,7 +35,10 @@ public enum CommandKind {
   MEMBER(16),
   /** kelvin.users.v1.AuthCommand. Needs format version 2. */
   AUTH(17),
-  /** kelvin.care.v1.SwitchFormatRequest. This kind and those after it need format version 4. */
+  /**
+   * kelvin.care.v1.SwitchFormatRequest. This kind and those after it need format version 4 or
+   * later.
+   */
   FORMAT(18),
   /** kelvin.history.v1.Mark. */
   MARK(19),

@@ -1,6 +1,7 @@
 package dev.kelvin.store.command;
 
 import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.history.Author;
 import dev.kelvin.proto.history.JournalRecord;
 import dev.kelvin.proto.journal.JournalState;
 import dev.kelvin.proto.migration.MigrationPhase;
@@ -75,7 +76,9 @@ public final class ReplayChecks {
       case EVENT ->
           entry.getRevision() > afterRevision
               && !entry.getEvent().getKey().isEmpty()
-              && entry.getEvent().getVersion() >= 0;
+              && entry.getEvent().getVersion() >= 0
+              && entry.getAuthor().getCause() != Author.Cause.UNRECOGNIZED;
+      case CLUSTER_FORMAT -> entry.getClusterFormat() <= Journals.NEWEST_FORMAT;
       case GRANT -> entry.getGrant().getLease() != 0 && entry.getGrant().getTtlSeconds() > 0;
       case COMPACTED_REVISION -> entry.getCompactedRevision() <= entry.getRevision();
       default -> true;

@@ -10,8 +10,11 @@ import org.jspecify.annotations.NullMarked;
 public final class Journals {
   public static final JournalState NONE = JournalState.getDefaultInstance();
 
-  /** The newest cluster format, and the first with a journal. */
+  /** The first cluster format with a journal. */
   public static final int FORMAT = 2;
+
+  /** The newest cluster format, and the first with authors. */
+  public static final int NEWEST_FORMAT = 3;
 
   private Journals() {}
 
@@ -21,6 +24,10 @@ public final class Journals {
 
   public static boolean isOn(JournalStateOrBuilder state) {
     return state.getClusterFormat() >= FORMAT;
+  }
+
+  public static boolean hasAuthors(JournalStateOrBuilder state) {
+    return state.getClusterFormat() >= NEWEST_FORMAT;
   }
 
   /** Whether the store takes only changes that were made elsewhere. */

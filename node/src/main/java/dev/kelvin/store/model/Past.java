@@ -1,6 +1,7 @@
 package dev.kelvin.store.model;
 
 import dev.kelvin.proto.history.ChangesRequest;
+import dev.kelvin.proto.history.EventsRequest;
 import dev.kelvin.proto.history.VersionsRequest;
 import org.jspecify.annotations.NullMarked;
 
@@ -17,4 +18,6 @@ public interface Past {
   Outcome revisionAt(long timeMillis);
 
   Outcome versions(VersionsRequest request);
+
+  Outcome events(EventsRequest request);
 }

@@ -109,6 +109,7 @@ public final class GarbageCollector {
       iterator.status();
       finished = !iterator.isValid();
       removeTimes(batch, finished ? target : mod);
+      removeAuthors(batch, finished ? target : mod);
       long reached = finished ? target : done;
       batch.put(
           ROW,
@@ -142,6 +143,24 @@ public final class GarbageCollector {
         batch.delete(times.key());
       }
       times.status();
+    }
+  }
+
+  /** The last row up to the revision stays, because it names the author of those after it, too. */
+  private void removeAuthors(RowBatch batch, long revision) throws RocksDBException {
+    try (var begin = new Slice(RowFormat.numbered(RowFormat.AUTHOR, 0));
+        var options = new ReadOptions().setIterateLowerBound(begin).setFillCache(false);
+        var authors = database.db().newIterator(options)) {
+      // The walk ends at the row that the last piece has left, before the rows that it removed.
+      var left = RowFormat.numbered(RowFormat.AUTHOR, nextMod);
+      authors.seekForPrev(RowFormat.numbered(RowFormat.AUTHOR, revision));
+      while (authors.isValid() && RowFormat.isBefore(left, authors.key())) {
+        authors.prev();
+        if (authors.isValid()) {
+          batch.delete(authors.key());
+        }
+      }
+      authors.status();
     }
   }
 

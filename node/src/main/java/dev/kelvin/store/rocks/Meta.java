@@ -56,8 +56,11 @@ public record Meta(
   /** Added to the format if the state of the journal ends the row. */
   private static final int JOURNAL = 4;
 
+  /** Added to the format if revisions have authors. Earlier builds would leave gaps among them. */
+  private static final int AUTHORS = 8;
+
   /** The newest format that this build reads. */
-  static final int NEWEST = UNINDEXED + USERS + JOURNAL;
+  static final int NEWEST = UNINDEXED + USERS + JOURNAL + AUTHORS;
 
   public Meta(Position applied, long revision, long compact, ClusterState cluster) {
     this(applied, revision, compact, cluster, true, false, Journals.NONE);
@@ -88,7 +91,8 @@ public record Meta(
   public int format() {
     return (indexed ? PLAIN : UNINDEXED)
         + (users ? USERS : 0)
-        + (Journals.isOn(journal) ? JOURNAL : 0);
+        + (Journals.isOn(journal) ? JOURNAL : 0)
+        + (Journals.hasAuthors(journal) ? AUTHORS : 0);
   }
 
   /**
@@ -129,6 +133,7 @@ public record Meta(
     try (var in = new DataInputStream(new ByteArrayInputStream(row))) {
       int format = in.readInt();
       check(format);
+      format -= format > AUTHORS ? AUTHORS : 0;
       boolean journal = format > JOURNAL;
       format -= journal ? JOURNAL : 0;
       boolean users = format > USERS;

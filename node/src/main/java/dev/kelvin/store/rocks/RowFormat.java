@@ -25,6 +25,7 @@ public final class RowFormat {
   public static final byte JOURNAL = 'j';
   public static final byte TIME = 't';
   public static final byte STAGED = 's';
+  public static final byte AUTHOR = 'w';
 
   /** Value of a row whose key contains everything. */
   public static final byte[] NOTHING = {};
@@ -91,6 +92,11 @@ public final class RowFormat {
     row[0] = table;
     LONG.set(row, 1, number);
     return row;
+  }
+
+  /** The reverse of {@link #numbered}. */
+  public static long number(byte[] row) {
+    return (long) LONG.get(row, 1);
   }
 
   public static byte[] lease(long id) {

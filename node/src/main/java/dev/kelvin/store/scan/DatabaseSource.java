@@ -12,6 +12,7 @@ import dev.kelvin.store.rocks.StoreException;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -74,6 +75,10 @@ public final class DatabaseSource implements Source, AutoCloseable {
   /** Reads must use the {@link #options}, which select the state. */
   RocksDB db() {
     return db;
+  }
+
+  ColumnFamilyHandle eventFamily() {
+    return database.events();
   }
 
   ReadOptions options() {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class JournalPage {
   private final DatabaseSource source;
+  private final AuthorRows authors;
   private final ChangesResponse.Builder page = ChangesResponse.newBuilder();
   private final JournalPosition.Builder through;
   private JournalRecord upcoming = JournalRecord.getDefaultInstance();
@@ -23,6 +24,7 @@ final class JournalPage {
 
   JournalPage(DatabaseSource source, JournalPosition after) {
     this.source = source;
+    authors = new AuthorRows(source);
     page.setAfter(after);
     through = after.toBuilder();
   }
@@ -42,7 +44,11 @@ final class JournalPage {
     if (isFull()) {
       return false;
     }
-    add(JournalRecord.newBuilder().setRevision(change.revision()).setEvent(change.kv()).build());
+    var event = JournalRecord.newBuilder().setRevision(change.revision()).setEvent(change.kv());
+    if (change.sub() == 0) {
+      authors.ofHeld(change.revision()).ifPresent(event::setAuthor);
+    }
+    add(event.build());
     through.setEvents(change.sub() + 1);
     return true;
   }

@@ -5,8 +5,10 @@ import com.google.protobuf.Parser;
 import com.google.protobuf.util.Timestamps;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.history.ChangesRequest;
+import dev.kelvin.proto.history.EventsRequest;
 import dev.kelvin.proto.history.JournalPosition;
 import dev.kelvin.proto.history.Mark;
+import dev.kelvin.proto.history.TimedVersion;
 import dev.kelvin.proto.history.VersionsRequest;
 import dev.kelvin.proto.history.VersionsResponse;
 import dev.kelvin.proto.journal.JournalStateOrBuilder;
@@ -121,7 +123,11 @@ public final class JournalRows implements Past {
 
   @Override
   public Outcome versions(VersionsRequest request) {
-    var response = VersionsResponse.newBuilder().setCompactRevision(Math.max(0, meta.compact()));
+    var response =
+        VersionsResponse.newBuilder()
+            .setCompactRevision(Math.max(0, meta.compact()))
+            .setAuthors(Journals.hasAuthors(meta.journal()));
+    var authors = new AuthorRows(source);
     long last =
         request.getBeforeRevision() > 0
             ? Math.min(request.getBeforeRevision() - 1, meta.revision())
@@ -145,13 +151,22 @@ public final class JournalRows implements Past {
           break;
         }
         var kv = source.withValue(version).toKeyValue(request.getKey());
-        response.addVersionsBuilder().setKv(kv).setTimeMillis(timeMillis(version.mod()));
-        bytes += RECORD_HEAP_BYTES + kv.getSerializedSize();
+        var timed = TimedVersion.newBuilder().setKv(kv).setTimeMillis(timeMillis(version.mod()));
+        authors.of(version.mod()).ifPresent(timed::setAuthor);
+        response.addVersions(timed);
+        bytes += RECORD_HEAP_BYTES + kv.getSerializedSize() + timed.getAuthor().getSerializedSize();
         newer = version.mod();
       }
       RowIterator.check(rows);
     }
     return new Outcome.Done(response.build());
+  }
+
+  @Override
+  public Outcome events(EventsRequest request) {
+    return request.getByKey() && request.getAfterRevision() < meta.compact()
+        ? new Outcome.Failed(ApiError.COMPACTED)
+        : new Outcome.Done(new EventPage(source, this::timeMillis, request).read());
   }
 
   /** Returns the time of the first mark after a revision; 0 if it is not known. */

@@ -239,21 +239,25 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
         journal);
   }
 
-  /** Of the old cluster's journal, only the times of its revisions stay. */
+  /** Of the old cluster's journal, only the times and authors of its revisions stay. */
   private static JournalState journal(Meta meta, int clusterFormat, RowBatch batch) {
     var old = meta.journal();
     if (Journals.isOn(old)) {
       batch.deleteAll(RowFormat.JOURNAL);
       batch.deleteAll(RowFormat.STAGED);
     }
-    boolean wasOld = meta.cluster().id() != 0 && !Journals.isOn(old);
-    if (clusterFormat == 1 || (clusterFormat == 0 && wasOld)) {
+    int inherited = meta.cluster().id() == 0 ? Journals.NEWEST_FORMAT : Journals.clusterFormat(old);
+    int format = clusterFormat == 0 ? inherited : clusterFormat;
+    if (Journals.hasAuthors(old) && format < Journals.NEWEST_FORMAT) {
+      batch.deleteAll(RowFormat.AUTHOR);
+    }
+    if (format == 1) {
       batch.deleteAll(RowFormat.TIME);
       return Journals.NONE;
     }
     var journal =
         JournalState.newBuilder()
-            .setClusterFormat(Journals.FORMAT)
+            .setClusterFormat(format)
             .setFirstRevision(old.hasLastMark() ? old.getFirstRevision() : meta.revision());
     journal
         .getLastMarkBuilder()

@@ -12,6 +12,7 @@ import dev.kelvin.auth.Users;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
 import dev.kelvin.login.Received;
+import dev.kelvin.trace.Trace;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.lang.reflect.Proxy;
@@ -47,6 +48,7 @@ class CallerLookupTest {
       new CallerLookup(
               http,
               Handlers.of(node, new Limits(1000, 8), pool),
+              Trace.NONE,
               task -> {
                 if (node.replica.barriers > 0) {
                   node.store.auth = latest;

@@ -51,6 +51,7 @@ class EventStreamTest {
             Runnable::run,
             nextTurn::add,
             () -> refusal,
+            _ -> {},
             0);
     stream.begin(new FakeNode().member().orElseThrow().watches().open(stream).orElseThrow());
     var kv =

@@ -38,7 +38,7 @@ public final class Effective {
   private static final NodeSettings NODE =
       new NodeSettings(
           null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-          null);
+          null, null);
 
   private final KvClusterSpec spec;
 

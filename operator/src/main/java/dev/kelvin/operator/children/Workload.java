@@ -40,6 +40,7 @@ import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import java.lang.reflect.RecordComponent;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -376,9 +377,9 @@ final class Workload {
       settings.putAll(PeerToken.VARIABLES);
     }
     settings.put("OPTIONAL_KELVIN_WAIT_WHEN_DAMAGED", "true");
-    if (effective.clusterFormat() == 1) {
+    if (effective.clusterFormat() == 1 || effective.clusterFormat() == 2) {
       // Only the founding reads it, so it is not part of the digest, and replaces no pod.
-      settings.put("OPTIONAL_KELVIN_CLUSTER_FORMAT", "1");
+      settings.put("OPTIONAL_KELVIN_CLUSTER_FORMAT", Integer.toString(effective.clusterFormat()));
     }
     OptionalPort.open(effective).forEach(d -> settings.put(d.variable, "0.0.0.0:" + d.port));
     var own = Objects.requireNonNullElse(effective.pod().env(), List.<EnvVar>of());
@@ -431,17 +432,34 @@ final class Workload {
    */
   private static Map<String, String> settings(NodeSettings node) {
     Map<String, String> settings = new TreeMap<>();
-    for (var component : NodeSettings.class.getRecordComponents()) {
-      var value = value(component, node);
-      if (value != null) {
-        var words = component.getName().replaceAll("([A-Z])", "_$1").toUpperCase(Locale.ROOT);
-        settings.put("KELVIN_" + words, value.toString());
-      }
-    }
+    addSettings("KELVIN_", node, settings);
     return settings;
   }
 
-  private static Object value(RecordComponent component, NodeSettings node) {
+  private static void addSettings(String prefix, Record group, Map<String, String> settings) {
+    for (var component : group.getClass().getRecordComponents()) {
+      var name = prefix + component.getName().replaceAll("([A-Z])", "_$1").toUpperCase(Locale.ROOT);
+      switch (value(component, group)) {
+        case null -> {}
+        case Record inner -> addSettings(name + "_", inner, settings);
+        case List<?> prefixes ->
+            settings.put(name, String.join(",", prefixes.stream().map(Workload::escaped).toList()));
+        case Object value -> settings.put(name, value.toString());
+      }
+    }
+  }
+
+  /** Keeps a key from being read as a list or an escape, and from Kubernetes' $(VARIABLE). */
+  private static String escaped(Object key) {
+    var text = new StringBuilder();
+    for (byte b : key.toString().getBytes(StandardCharsets.UTF_8)) {
+      boolean plain = b > ' ' && b < 0x7f && ",\\$".indexOf(b) < 0;
+      text.append(plain ? Character.toString(b) : "\\x%02x".formatted(b));
+    }
+    return text.toString();
+  }
+
+  private static Object value(RecordComponent component, Record node) {
     try {
       return component.getAccessor().invoke(node);
     } catch (ReflectiveOperationException e) {

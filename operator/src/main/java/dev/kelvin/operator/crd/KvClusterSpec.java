@@ -37,8 +37,8 @@ import io.fabric8.kubernetes.model.annotation.SpecReplicas;
     message =
         "an etcd with users needs auth: {} in this spec, or everybody could read its keys here")
 @ValidationRule(
-    value = "self.?clusterFormat.orValue(2) == 2 || !self.?bootstrap.fromEtcd.hasValue()",
-    message = "bootstrap.fromEtcd needs clusterFormat 2")
+    value = "self.?clusterFormat.orValue(2) >= 2 || !self.?bootstrap.fromEtcd.hasValue()",
+    message = "bootstrap.fromEtcd needs clusterFormat 2 or 3")
 @ValidationRule(
     value =
         "has(self.backup) || !self.?bootstrap.fromBackup.hasValue() || has(self.bootstrap.fromBackup.target)",
@@ -100,9 +100,9 @@ public record KvClusterSpec(
             "Continues the cluster with one surviving member after most members were lost for good. The status says when this is necessary, and which member has the most data. Data that only the lost members had is lost.")
         Recovery recovery,
     @JsonPropertyDescription(
-            "Format of the cluster's data: 1 or 2. Without this field, a new cluster gets 2, and an existing one keeps its format. With 2, the operator switches as soon as all members can follow. There is no way back, neither to format 1 nor to a version before 0.3.0.")
+            "Format of the cluster's data: 1, 2 or 3. Without this field, a new cluster gets the newest, and an existing one keeps its format. The operator switches to a later one as soon as all members can follow. There is no way back. Format 2 needs 0.3.0 or later, and format 3 needs 0.4.0.")
         @Min(1)
-        @Max(2)
+        @Max(3)
         Integer clusterFormat,
     @JsonPropertyDescription(
             "CPU and memory of each container that migrates, backs up or restores the cluster. Default: requests of 50m and 192Mi, and a limit of 768Mi.")

@@ -6,10 +6,13 @@ import io.fabric8.generator.annotation.Max;
 import io.fabric8.generator.annotation.Min;
 import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Size;
+import io.fabric8.generator.annotation.ValidationRule;
+import java.util.List;
 
 /**
  * The field {@code spec.node}: options of {@code kelvin server}. Each component is the option with
- * the same name, in camel case. If a component is not set, the node uses its own default.
+ * the same name, in camel case, or a group of options. If a component is not set, the node uses its
+ * own default.
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NodeSettings(
@@ -83,11 +86,34 @@ public record NodeSettings(
     @JsonPropertyDescription(
             "Log level of the nodes: error, warn, info (the default), debug or trace.")
         LogLevel logLevel,
-    @JsonPropertyDescription("Whether to write log lines as JSON. Default: false.")
-        Boolean logJson) {
+    @JsonPropertyDescription("Whether to write log lines as JSON. Default: false.") Boolean logJson,
+    @JsonPropertyDescription(
+            "What the request log of the pods has beside refused logins and changes of users and members. Nodes before 0.4.0 do not start with this field.")
+        RequestLog requestLog) {
   private static final String DURATION = "^[0-9]+(ms|s|m)$";
   private static final String RETENTION = "^([0-9]+|([0-9]+(\\.[0-9]+)?(ms|s|m|h))+)$";
   private static final String BYTES = "^[0-9]+(\\.[0-9]+)?(B|KiB|MiB|GiB)?$";
+
+  /** Each component is the option whose name begins with {@code request-log}. */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  public record RequestLog(
+      @JsonPropertyDescription(
+              "Requests that take longer are logged, for example 300ms (the default). 0 logs none.")
+          @Size(max = 16)
+          @Pattern("^(0|[0-9]+(ms|s|m))$")
+          String slow,
+      @JsonPropertyDescription(
+              "Logs the writes of keys with these prefixes. * stands for all keys.")
+          @Size(max = 64)
+          @ValidationRule(value = NO_EMPTY_PREFIX, message = ALL_KEYS)
+          List<String> writes,
+      @JsonPropertyDescription("Logs the reads of keys with these prefixes. * stands for all keys.")
+          @Size(max = 64)
+          @ValidationRule(value = NO_EMPTY_PREFIX, message = ALL_KEYS)
+          List<String> reads) {
+    private static final String NO_EMPTY_PREFIX = "self.all(prefix, prefix != '')";
+    private static final String ALL_KEYS = "a prefix must not be empty: '*' stands for all keys";
+  }
 
   /** The names are the values of the node's option. */
   public enum CompactionMode {

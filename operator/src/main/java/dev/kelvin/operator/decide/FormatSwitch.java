@@ -8,8 +8,10 @@ import org.jspecify.annotations.NullMarked;
 /** Switches the cluster to the format in the spec, once all members can follow. */
 @NullMarked
 final class FormatSwitch implements Concern {
-  /** Nodes that read log entries of this format can follow to cluster format 2. */
-  private static final int ENTRY_FORMAT = 4;
+  /** Returns the format of log entries that a node must read to follow to a cluster format. */
+  private static int entryFormat(int clusterFormat) {
+    return clusterFormat == 2 ? 4 : 6;
+  }
 
   @Override
   public Optional<Step> next(View view) {
@@ -23,7 +25,7 @@ final class FormatSwitch implements Concern {
                 member ->
                     view
                         .nodeOf(member)
-                        .filter(node -> node.format() < ENTRY_FORMAT)
+                        .filter(node -> node.format() < entryFormat(wanted))
                         .map(node -> "%s (%s)".formatted(view.describe(member), node.version()))
                         .stream())
             .toList();

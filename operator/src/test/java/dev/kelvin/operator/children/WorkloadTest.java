@@ -291,10 +291,30 @@ class WorkloadTest {
   }
 
   @Test
+  void prefixesOfTheRequestLogReachTheNodeAsTheyAre() {
+    var variables =
+        pod("{node: {requestLog: {slow: 1s, writes: ['/a,b', '$(HOME) ü'], reads: ['*']}}}")
+            .getContainers()
+            .getFirst()
+            .getEnv()
+            .stream()
+            .filter(variable -> variable.getName().contains("REQUEST_LOG"))
+            .map(variable -> variable.getName() + "=" + variable.getValue())
+            .toList();
+    assertEquals(
+        List.of(
+            "KELVIN_REQUEST_LOG_READS=*",
+            "KELVIN_REQUEST_LOG_SLOW=1s",
+            "KELVIN_REQUEST_LOG_WRITES=/a\\x2cb,\\x24(HOME)\\x20\\xc3\\xbc"),
+        variables);
+  }
+
+  @Test
   void theClusterFormatReachesTheFounderAndReplacesNoPod() {
     var variable = new EnvVar("OPTIONAL_KELVIN_CLUSTER_FORMAT", "1", null);
     assertTrue(pod("{clusterFormat: 1}").getContainers().getFirst().getEnv().contains(variable));
-    assertEquals(pod("{}"), pod("{clusterFormat: 2}"));
+    assertEquals(pod("{}"), pod("{clusterFormat: 3}"));
+    assertEquals(Built.digest("{}"), Built.digest("{clusterFormat: 2}"));
     assertEquals(Built.digest("{}"), Built.digest("{clusterFormat: 1}"));
   }
 }

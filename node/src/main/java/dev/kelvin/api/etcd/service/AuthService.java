@@ -234,6 +234,7 @@ public final class AuthService implements BindableService {
    * @param password the command gets its hash; null for none
    */
   private void change(AuthCommand command, String password, Exchange exchange) {
+    requests.describe(command, exchange);
     if (password != null && Authenticator.isTooLong(password)) {
       exchange.refuse(ApiError.PASSWORD_TOO_LONG);
       return;
@@ -280,6 +281,7 @@ public final class AuthService implements BindableService {
    * logins, because what it answers is for users.
    */
   private void authenticate(AuthenticateRequest request, Exchange exchange) {
+    access.describeLogin(request.getName(), exchange.trace());
     var error = requests.admit(exchange, true);
     if (error != null) {
       exchange.refuse(error);

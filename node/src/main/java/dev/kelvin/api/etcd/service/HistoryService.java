@@ -5,6 +5,7 @@ import static dev.kelvin.api.etcd.wire.RequestParser.parse;
 import dev.kelvin.api.HistoryRequests;
 import dev.kelvin.proto.history.ChangesRequest;
 import dev.kelvin.proto.history.DigestRequest;
+import dev.kelvin.proto.history.EventsRequest;
 import dev.kelvin.proto.history.HistoryGrpc;
 import dev.kelvin.proto.history.HistoryStatusRequest;
 import dev.kelvin.proto.history.HoldRequest;
@@ -40,6 +41,8 @@ final class HistoryService implements BindableService {
             (in, call) -> history.revisionAt(parse(RevisionAtRequest.parser(), in), call),
             "Versions",
             (in, call) -> history.versions(parse(VersionsRequest.parser(), in), call),
+            "Events",
+            (in, call) -> history.events(parse(EventsRequest.parser(), in), call),
             "Hold",
             (in, call) -> history.hold(parse(HoldRequest.parser(), in), call),
             "Digest",

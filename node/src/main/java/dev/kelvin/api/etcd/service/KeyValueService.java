@@ -96,6 +96,7 @@ public final class KeyValueService {
       implements ForwardingExchange {
     @Override
     public void done(Outcome outcome) {
+      trace().done(outcome);
       exchange.done(new Outcome.Done(words.apply(outcome)));
     }
   }

@@ -8,6 +8,7 @@ import dev.kelvin.api.etcd.stream.SnapshotCall;
 import dev.kelvin.api.etcd.wire.Call;
 import dev.kelvin.api.etcd.wire.Callers;
 import dev.kelvin.api.etcd.wire.EventLoops;
+import dev.kelvin.api.etcd.wire.GrpcStream;
 import dev.kelvin.api.etcd.wire.RequestParser;
 import dev.kelvin.api.etcd.wire.Statuses;
 import dev.kelvin.error.ApiError;
@@ -103,6 +104,10 @@ public final class SnapshotService implements AutoCloseable {
   private ServerCall.Listener<byte[]> open(
       ServerCall<byte[], byte[]> call, Metadata headers, boolean isNative) {
     var request = new Request(call, Callers.current(headers), isNative);
+    requests
+        .access()
+        .describe(
+            SnapshotRequest.getDefaultInstance(), GrpcStream.current().trace(), request.caller);
     var error = requests.admit(Call.requiresLeader(headers), true);
     if (error == null && node.cluster().member(node.memberId()).isEmpty()) {
       error = JOINING;

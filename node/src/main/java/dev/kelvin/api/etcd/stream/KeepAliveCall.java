@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kelvin.api.LeaseRequests;
 import dev.kelvin.api.call.InnerExchange;
 import dev.kelvin.api.check.Access;
+import dev.kelvin.api.etcd.wire.GrpcStream;
 import dev.kelvin.api.etcd.wire.ResponseEncoder;
 import dev.kelvin.api.etcd.wire.Statuses;
 import dev.kelvin.error.ApiError;
@@ -78,6 +79,7 @@ public final class KeepAliveCall extends ServerCall.Listener<byte[]>
     this.caller = caller;
     this.answers = answers;
     outbox = new SendQueue(call, executor, this);
+    GrpcStream.current().trace().identify(() -> access.user(this.caller));
   }
 
   /**

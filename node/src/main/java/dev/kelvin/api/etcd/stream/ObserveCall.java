@@ -46,7 +46,9 @@ public final class ObserveCall extends ServerStreamCall implements ElectionObser
 
   @Override
   void begin(byte[] message) throws InvalidProtocolBufferException {
-    observation = elections.observe(parse(LeaderRequest.parser(), message), this);
+    var request = parse(LeaderRequest.parser(), message);
+    elections.access().describe(request, wire.trace(), caller());
+    observation = elections.observe(request, this);
     observation.begin();
   }
 

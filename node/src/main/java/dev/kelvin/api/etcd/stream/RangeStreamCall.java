@@ -46,7 +46,9 @@ public final class RangeStreamCall extends ServerStreamCall implements RangePage
 
   @Override
   void begin(byte[] message) throws InvalidProtocolBufferException {
-    parts = new RangePages(requests, parse(RangeRequest.parser(), message), answers::header, this);
+    var request = parse(RangeRequest.parser(), message);
+    requests.access().describe(request, wire.trace(), caller());
+    parts = new RangePages(requests, request, answers::header, this);
     parts.begin();
   }
 

@@ -8,6 +8,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kelvin.api.RequestHandler;
 import dev.kelvin.api.call.InnerExchange;
 import dev.kelvin.api.check.Access;
+import dev.kelvin.api.etcd.wire.GrpcStream;
 import dev.kelvin.api.etcd.wire.ResponseEncoder;
 import dev.kelvin.api.etcd.wire.Statuses;
 import dev.kelvin.auth.AuthState;
@@ -20,6 +21,7 @@ import dev.kelvin.proto.etcdserverpb.WatchCreateRequest;
 import dev.kelvin.proto.etcdserverpb.WatchRequest;
 import dev.kelvin.proto.etcdserverpb.WatchResponse;
 import dev.kelvin.proto.mvccpb.Event;
+import dev.kelvin.trace.Trace;
 import dev.kelvin.watch.WatchSink;
 import dev.kelvin.watch.WatchStream;
 import io.grpc.ServerCall;
@@ -41,6 +43,7 @@ public final class WatchCall extends ServerCall.Listener<byte[]>
   private final WatchEncoder encoder;
   private final SendQueue outbox;
   private final int fragmentBytes;
+  private final Trace trace = GrpcStream.current().trace();
   private WatchStream stream;
   private Runnable closed;
   private Caller caller;
@@ -80,6 +83,8 @@ public final class WatchCall extends ServerCall.Listener<byte[]>
   public void begin(WatchStream opened, Runnable whenClosed) {
     stream = opened;
     closed = whenClosed;
+    trace.identify(() -> access.user(caller));
+    trace.countWatches(opened::size);
     next();
   }
 
@@ -116,14 +121,18 @@ public final class WatchCall extends ServerCall.Listener<byte[]>
       return;
     }
     caller = access.ofStream(caller);
+    var range = range(request.getKey(), request.getRangeEnd());
     requests.require(
-        range(request.getKey(), request.getRangeEnd()),
-        new InnerExchange<>(executor, caller, RangeResponse.class, _ -> {}, this::refuse),
+        range,
+        new InnerExchange<>(
+            executor, caller, RangeResponse.class, _ -> {}, refusal -> refuse(range, refusal)),
         () -> createPermitted(of(request)));
   }
 
   private void createPermitted(dev.kelvin.watch.WatchRequest watch) {
-    if (stream.fits(watch)) {
+    boolean fits = stream.fits(watch);
+    trace.watch(range(watch.key(), watch.rangeEnd()), fits ? null : ApiError.TOO_MANY_REQUESTS);
+    if (fits) {
       stream.create(watch);
     } else {
       stream.refuse(Statuses.text(ApiError.TOO_MANY_REQUESTS));
@@ -131,7 +140,8 @@ public final class WatchCall extends ServerCall.Listener<byte[]>
     next();
   }
 
-  private void refuse(ApiError refusal) {
+  private void refuse(RangeRequest range, ApiError refusal) {
+    trace.watch(range, refusal);
     var code = Status.fromCodeValue(refusal.code()).getCode();
     boolean unchecked = code == Status.Code.UNAVAILABLE || code == Status.Code.RESOURCE_EXHAUSTED;
     if (unchecked && caller instanceof Caller.Token) {

@@ -6,6 +6,7 @@ import dev.kelvin.api.call.StreamedResponse;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
 import dev.kelvin.store.model.Outcome;
+import dev.kelvin.trace.Trace;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -145,6 +146,11 @@ public final class Call extends ServerCall.Listener<byte[]>
   }
 
   @Override
+  public Trace trace() {
+    return stream.trace();
+  }
+
+  @Override
   public void whenAbandoned(Runnable action) {
     abandoned = action;
   }
@@ -209,6 +215,7 @@ public final class Call extends ServerCall.Listener<byte[]>
       return;
     }
     answered = true;
+    trace().revision(answer.frame().getHeader().getRevision());
     sender = stream.sender(answer, answers, this);
     sender.begin();
   }
@@ -229,6 +236,7 @@ public final class Call extends ServerCall.Listener<byte[]>
       return;
     }
     var bytes = answers.encode(outcome);
+    trace().done(outcome);
     answered = true;
     if (whenLeft == null) {
       expect(bytes.length);

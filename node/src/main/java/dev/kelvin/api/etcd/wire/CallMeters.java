@@ -1,12 +1,12 @@
 package dev.kelvin.api.etcd.wire;
 
 import dev.kelvin.meter.Histogram;
+import dev.kelvin.transport.CallTraces;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
-import io.netty.channel.Channel;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -143,7 +143,7 @@ public final class CallMeters extends ServerStreamTracer.Factory {
 
   @Override
   public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
-    var tracer = new Tracer(GrpcStream.current().channel());
+    var tracer = new Tracer(GrpcStream.current(), headers);
     GrpcStream.current().tracer(tracer);
     return tracer;
   }
@@ -151,11 +151,15 @@ public final class CallMeters extends ServerStreamTracer.Factory {
   /** Counts one call that grpc-java handles. */
   final class Tracer extends ServerStreamTracer {
     private final long begin = System.nanoTime();
-    private final Channel connection;
+    private final GrpcStream stream;
     private Method method;
 
-    private Tracer(Channel connection) {
-      this.connection = connection;
+    /** Null once the call has started. */
+    private Metadata headers;
+
+    private Tracer(GrpcStream stream, Metadata headers) {
+      this.stream = stream;
+      this.headers = headers;
     }
 
     @Override
@@ -163,13 +167,17 @@ public final class CallMeters extends ServerStreamTracer.Factory {
       method = methods.get(call.getMethodDescriptor());
       if (method != null) {
         method.started.increment();
+        var trace = Callers.trace(stream.channel(), method.descriptor.getFullMethodName(), headers);
+        stream.trace(method.type() == MethodDescriptor.MethodType.UNARY ? trace : trace.asStream());
       }
+      headers = null;
     }
 
     @Override
     public void inboundMessageRead(int number, long wireSize, long size) {
       if (method != null) {
         method.received.increment();
+        stream.trace().received(1, 0);
       }
     }
 
@@ -177,6 +185,7 @@ public final class CallMeters extends ServerStreamTracer.Factory {
     public void inboundUncompressedSize(long bytes) {
       if (method != null) {
         receivedBytes.add(bytes);
+        stream.trace().received(0, bytes);
       }
     }
 
@@ -195,6 +204,7 @@ public final class CallMeters extends ServerStreamTracer.Factory {
     void sent(int messages, long bytes) {
       if (method != null) {
         method.sent.add(messages);
+        stream.trace().sent(bytes);
         sentBytes.add(bytes);
       }
     }
@@ -204,7 +214,8 @@ public final class CallMeters extends ServerStreamTracer.Factory {
       if (method != null) {
         // grpc-java calls a broken connection unavailable, but the node has not failed.
         var code =
-            status.isOk() || connection.isActive() ? status.getCode() : Status.Code.CANCELLED;
+            status.isOk() || stream.channel().isActive() ? status.getCode() : Status.Code.CANCELLED;
+        CallTraces.end(stream.trace(), code, status.getDescription());
         method.handled[code.value()].increment();
         if (method.type() == MethodDescriptor.MethodType.UNARY) {
           method.seconds.recordSince(begin);

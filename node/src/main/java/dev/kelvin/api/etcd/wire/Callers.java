@@ -1,9 +1,13 @@
 package dev.kelvin.api.etcd.wire;
 
+import com.google.common.net.HostAndPort;
 import dev.kelvin.login.Caller;
+import dev.kelvin.trace.Trace;
+import dev.kelvin.transport.ClientAddresses;
 import dev.kelvin.transport.CommonName;
 import io.grpc.Metadata;
 import io.netty.channel.Channel;
+import io.netty.channel.local.LocalChannel;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
 
@@ -16,6 +20,9 @@ public final class Callers {
   private static final AsciiString AUTHORIZATION = AsciiString.cached("authorization");
   private static final Metadata.Key<String> TOKEN_KEY = key(TOKEN);
   private static final Metadata.Key<String> AUTHORIZATION_KEY = key(AUTHORIZATION);
+  private static final AsciiString GATEWAY_CLIENT =
+      AsciiString.cached(ClientAddresses.GATEWAY_HEADER);
+  private static final Metadata.Key<String> GATEWAY_CLIENT_KEY = key(GATEWAY_CLIENT);
   private static final String BEARER = "Bearer ";
 
   /** A stream keeps its token, and a client can open very many streams. */
@@ -60,6 +67,27 @@ public final class Callers {
   /** Returns the client that a connection belongs to. */
   static Caller withCertificate(Channel connection) {
     return Caller.named(CommonName.of(connection));
+  }
+
+  /**
+   * Begins the trace of a call.
+   *
+   * @param gatewayClient the metadata {@link ClientAddresses#GATEWAY_HEADER}, or null
+   */
+  private static Trace trace(Channel connection, String call, CharSequence gatewayClient) {
+    return gatewayClient != null && connection instanceof LocalChannel
+        ? new Trace("gateway", HostAndPort.fromString(gatewayClient.toString()), call)
+        : new Trace("grpc", ClientAddresses.of(connection), call);
+  }
+
+  /** As {@link #trace(Channel, String, CharSequence)}. */
+  static Trace trace(Channel connection, String call, Http2Headers headers) {
+    return trace(connection, call, headers.get(GATEWAY_CLIENT));
+  }
+
+  /** As {@link #trace(Channel, String, CharSequence)}. */
+  static Trace trace(Channel connection, String call, Metadata headers) {
+    return trace(connection, call, headers.get(GATEWAY_CLIENT_KEY));
   }
 
   /** Returns the client of a call that grpc-java is starting on this thread. */

@@ -5,6 +5,7 @@ import dev.kelvin.api.call.StreamedResponse;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
 import dev.kelvin.store.model.Outcome;
+import dev.kelvin.trace.Trace;
 import io.grpc.Status;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -52,6 +53,7 @@ final class DirectCall implements Exchange, StreamedResponseSender.Owner {
   private int unread;
 
   private boolean closed;
+  private Trace trace = Trace.NONE;
 
   DirectCall(
       DirectCalls.Method method,
@@ -102,6 +104,8 @@ final class DirectCall implements Exchange, StreamedResponseSender.Owner {
 
   /** Carries out the request, which has arrived completely. */
   void handle(byte[] message) {
+    trace = Callers.trace(out.channel(), method.name(), headers);
+    trace.received(1, message.length);
     headers = null;
     meters.begun(method.meter(), message.length);
     Call.handle(method.handler(), method.name(), message, this);
@@ -123,7 +127,7 @@ final class DirectCall implements Exchange, StreamedResponseSender.Owner {
     }
     over = true;
     if (headers == null) {
-      meters.ended(method.meter(), Status.Code.CANCELLED, begin);
+      ended(Status.Code.CANCELLED);
     }
     return true;
   }
@@ -141,6 +145,11 @@ final class DirectCall implements Exchange, StreamedResponseSender.Owner {
   @Override
   public Caller caller() {
     return withToken == null ? Callers.withCertificate(out.channel()) : withToken;
+  }
+
+  @Override
+  public Trace trace() {
+    return trace;
   }
 
   @Override
@@ -184,6 +193,7 @@ final class DirectCall implements Exchange, StreamedResponseSender.Owner {
       answer.close();
       return;
     }
+    trace.revision(answer.frame().getHeader().getRevision());
     sender = new StreamedResponseSender(out, stream, answer, answers, this);
     sender.begin();
   }
@@ -191,14 +201,14 @@ final class DirectCall implements Exchange, StreamedResponseSender.Owner {
   @Override
   public void finished() {
     over = true;
-    meters.answered(method.meter(), sender.length(), begin);
+    answered(sender.length());
   }
 
   @Override
   public void breakOff(Http2Error error, Status.Code code) {
     if (!over) {
       over = true;
-      meters.ended(method.meter(), code, begin);
+      ended(code);
     }
     out.reset(stream, error);
   }
@@ -217,7 +227,8 @@ final class DirectCall implements Exchange, StreamedResponseSender.Owner {
         out.reset(stream, Http2Error.INTERNAL_ERROR);
         throw e;
       }
-      meters.answered(method.meter(), answer.length, begin);
+      trace.done(outcome);
+      answered(answer.length);
     }
   }
 
@@ -227,7 +238,20 @@ final class DirectCall implements Exchange, StreamedResponseSender.Owner {
       over = true;
       var status = Statuses.of(error);
       out.refuse(stream, status);
-      meters.ended(method.meter(), status.getCode(), begin);
+      trace.refused(error);
+      ended(status.getCode());
     }
+  }
+
+  private void answered(int bytes) {
+    meters.answered(method.meter(), bytes, begin);
+    trace.done();
+    trace.sent(bytes);
+    trace.end();
+  }
+
+  private void ended(Status.Code code) {
+    meters.ended(method.meter(), code, begin);
+    trace.end();
   }
 }

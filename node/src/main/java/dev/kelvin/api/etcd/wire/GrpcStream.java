@@ -2,6 +2,7 @@ package dev.kelvin.api.etcd.wire;
 
 import dev.kelvin.api.call.StreamedResponse;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.trace.Trace;
 import dev.kelvin.transport.GrpcFraming;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -32,6 +33,7 @@ public final class GrpcStream {
   private UploadMemory.Upload upload;
 
   private CallMeters.Tracer tracer;
+  private Trace trace = Trace.NONE;
 
   GrpcStream(
       ChannelHandlerContext context,
@@ -70,6 +72,14 @@ public final class GrpcStream {
   /** Sets the tracer that counts the messages of {@link #write}. */
   void tracer(CallMeters.Tracer counting) {
     tracer = counting;
+  }
+
+  void trace(Trace begun) {
+    trace = begun;
+  }
+
+  public Trace trace() {
+    return trace;
   }
 
   /** Whether the stream is open, and the headers of the response were not written yet. */

@@ -1,0 +1,50 @@
+package dev.kelvin.cli;
+
+import dev.kelvin.commandline.Given;
+import dev.kelvin.commandline.Option;
+import dev.kelvin.commandline.UsageException;
+import dev.kelvin.proto.history.Author;
+import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
+
+/** Formats who made a change. */
+@NullMarked
+final class Authors {
+  static final Option AUTHOR = Option.value("--author", "USER", "Only the changes of this user.");
+
+  private Authors() {}
+
+  /** Returns an empty text without the option. */
+  static String wanted(Given given) {
+    var user = given.text(AUTHOR.name());
+    if (given.has(AUTHOR.name()) && (user.isEmpty() || given.values(AUTHOR.name()).size() > 1)) {
+      throw new UsageException("--author: give the name of one user");
+    }
+    return user;
+  }
+
+  static FailedException notRecorded() {
+    return new FailedException(
+        Exit.FAILURE,
+        "--author needs cluster format 3, which records authors from then on: kelvin admin format 3");
+  }
+
+  /** Returns an empty text for a request of nobody. */
+  static String text(Author author) {
+    var user = Bytes.readable(author.getUserBytes());
+    var cause =
+        switch (author.getCause()) {
+          case REQUEST, UNRECOGNIZED -> "";
+          case LEASE_EXPIRY -> "[expiry]";
+          case LEASE_REVOCATION -> "[revocation]";
+          case UNDO -> "[undo]";
+          case MIGRATION -> "[migration]";
+        };
+    return user + cause;
+  }
+
+  static void json(Json json, Author author) {
+    json.always("user", author.getUser())
+        .always("cause", author.getCause().name().toLowerCase(Locale.ROOT));
+  }
+}

@@ -1,0 +1,123 @@
+package dev.kelvin.cli;
+
+import dev.kelvin.client.Method;
+import dev.kelvin.client.ServerException;
+import dev.kelvin.commandline.Given;
+import dev.kelvin.proto.care.ClientLoad;
+import dev.kelvin.proto.console.TopRequest;
+import dev.kelvin.proto.console.TopResponse;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.NullMarked;
+
+/** The command {@code top}. */
+@NullMarked
+final class Top {
+  private static final Method<TopRequest, TopResponse> TOP =
+      new Method<>("/kelvin.console.v1.Console/Top", TopResponse.parser(), true, false);
+  private static final int ROWS = 30;
+
+  /** Members have figures after two seconds. One that has none after this time is left out. */
+  private static final Duration PATIENCE = Duration.ofSeconds(6);
+
+  private Top() {}
+
+  static int run(Given given, Session session) throws IOException {
+    ToDoubleFunction<ClientLoad> score =
+        switch (given.text("--sort-by")) {
+          case "bytes" -> load -> load.getReceivedBytesPerSecond() + load.getSentBytesPerSecond();
+          case "watches" -> ClientLoad::getWatches;
+          default -> ClientLoad::getRequestsPerSecond;
+        };
+    var response = measure(session);
+    var activity = response.getActivity();
+    var users = busiest(activity.getUsersList(), score);
+    var addresses = busiest(activity.getAddressesList(), score);
+    if (session.json()) {
+      session.println(
+          new Json()
+              .object("total", json -> figures(json, activity.getTotal()))
+              .objects("users", users, Top::json)
+              .objects("addresses", addresses, Top::json)
+              .strings("missing_members", response.getMissingMembersList())
+              .toString());
+    } else {
+      var table = table("USER", users);
+      row(table, activity.getTotal(), "(total)");
+      session.print(table + "\n" + table("ADDRESS", addresses));
+      session.out().flush();
+    }
+    if (response.getMissingMembersCount() > 0) {
+      session.say(
+          "without the clients of "
+              + String.join(", ", response.getMissingMembersList())
+              + ": no answer, or an earlier release");
+    }
+    return Exit.OK;
+  }
+
+  private static TopResponse measure(Session session) {
+    long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+    try {
+      while (true) {
+        var response = session.client().call(TOP, TopRequest.getDefaultInstance());
+        if (!response.getPending() || System.nanoTime() > deadlineNanos) {
+          return response;
+        }
+        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+      }
+    } catch (ServerException e) {
+      if (e.code() == ServerException.UNIMPLEMENTED) {
+        throw new FailedException(
+            Exit.FAILURE,
+            "the release of "
+                + session.client().endpoint()
+                + " does not count its clients; upgrade the node");
+      }
+      throw e;
+    }
+  }
+
+  private static List<ClientLoad> busiest(
+      List<ClientLoad> all, ToDoubleFunction<ClientLoad> score) {
+    return all.stream().sorted(Comparator.comparingDouble(score).reversed()).limit(ROWS).toList();
+  }
+
+  private static Table table(String name, List<ClientLoad> loads) {
+    var table = new Table("REQUESTS/S", "RECEIVED/S", "SENT/S", "WATCHES", name);
+    loads.forEach(
+        load ->
+            row(table, load, load.getName().isEmpty() ? "-" : Bytes.readable(load.getNameBytes())));
+    return table;
+  }
+
+  private static void row(Table table, ClientLoad load, String name) {
+    table.row(
+        Long.toString(up(load.getRequestsPerSecond())),
+        Bytes.size(up(load.getReceivedBytesPerSecond())),
+        Bytes.size(up(load.getSentBytesPerSecond())),
+        Long.toString(load.getWatches()),
+        name);
+  }
+
+  private static void json(Json json, ClientLoad load) {
+    figures(json.always("name", load.getName()), load);
+  }
+
+  private static void figures(Json json, ClientLoad load) {
+    json.always("requests_per_second", up(load.getRequestsPerSecond()))
+        .always("received_bytes_per_second", up(load.getReceivedBytesPerSecond()))
+        .always("sent_bytes_per_second", up(load.getSentBytesPerSecond()))
+        .always("watches", load.getWatches());
+  }
+
+  /** A client that does anything must not show as 0. */
+  private static long up(double rate) {
+    return (long) Math.ceil(rate);
+  }
+}

@@ -1,0 +1,58 @@
+package dev.kelvin.store.scan;
+
+import dev.kelvin.proto.history.Author;
+import dev.kelvin.store.rocks.RowFormat;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.Slice;
+
+/** Finds the authors of revisions. A row names the author of all revisions up to the next row. */
+@NullMarked
+public final class AuthorRows {
+  private final DatabaseSource source;
+
+  /** The revisions whose author was found last. The end is exclusive. */
+  private long firstRevision;
+
+  private long endRevision;
+  private Optional<Author> author = Optional.empty();
+
+  public AuthorRows(DatabaseSource source) {
+    this.source = source;
+  }
+
+  /** Returns empty for a revision before the last compaction, whose row may be gone. */
+  public Optional<Author> of(long revision) {
+    return revision < source.compact() ? Optional.empty() : ofHeld(revision);
+  }
+
+  /** As {@link #of}, for a revision whose rows are known to be there. */
+  Optional<Author> ofHeld(long revision) {
+    if (revision < firstRevision || revision >= endRevision) {
+      read(revision);
+    }
+    return author;
+  }
+
+  private void read(long revision) {
+    try (var begin = new Slice(RowFormat.numbered(RowFormat.AUTHOR, 0));
+        var options = new ReadOptions(source.options()).setIterateLowerBound(begin);
+        var rows = source.db().newIterator(options)) {
+      rows.seekForPrev(RowFormat.numbered(RowFormat.AUTHOR, revision));
+      RowIterator.check(rows);
+      if (rows.isValid()) {
+        firstRevision = RowFormat.number(rows.key());
+        author = Optional.of(JournalRows.parse(Author.parser(), rows.value()));
+        rows.next();
+      } else {
+        firstRevision = 0;
+        author = Optional.empty();
+        rows.seek(RowFormat.numbered(RowFormat.AUTHOR, revision));
+      }
+      RowIterator.check(rows);
+      boolean more = rows.isValid() && rows.key()[0] == RowFormat.AUTHOR;
+      endRevision = more ? RowFormat.number(rows.key()) : Long.MAX_VALUE;
+    }
+  }
+}
