@@ -173,7 +173,9 @@ final class ReportCommand {
     return cluster
         .kubectl()
         .beside(pod.resource())
-        .run("logs", pod.name(), "--previous=" + previous, "--container=" + container, LOG_LINES);
+        .run("logs", pod.name(), "--previous=" + previous, "--container=" + container, LOG_LINES)
+        // These lines name keys.
+        .replaceAll("(?md)^\\{\"log\":\"request\".*\n?", "");
   }
 
   /** Metrics need neither TLS nor a login. */

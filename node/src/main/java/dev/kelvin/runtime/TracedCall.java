@@ -29,9 +29,9 @@ final class TracedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
       begun.describe(message, () -> user);
       begun.received(0, message.getSerializedSize());
       if (refusedLogin) {
-        begun.refused(ApiError.WRONG_PASSWORD);
-        begun.end();
-      } else if (begun.isWanted()) {
+        begun.refusedLogin();
+      }
+      if (refusedLogin || begun.isWanted()) {
         trace = begun;
       }
     }

@@ -60,7 +60,7 @@ public final class RequestLog {
 
   void add(Trace trace) {
     long nanos = System.nanoTime() - trace.beginNanos;
-    var reason = ApiError.WRONG_PASSWORD.equals(trace.error) ? "login" : trace.subject.reason();
+    var reason = trace.loginRefused ? "login" : trace.subject.reason();
     if (reason != null) {
       lines.accept(line(reason, trace, nanos));
     } else if (!trace.stream

@@ -36,6 +36,7 @@ public final class Trace {
   long revision;
   boolean answered;
   boolean compareFailed;
+  boolean loginRefused;
   boolean stream;
   @Nullable ApiError error;
 
@@ -149,6 +150,12 @@ public final class Trace {
 
   public void refused(ApiError refusal) {
     error = refusal;
+    loginRefused |= refusal.equals(ApiError.WRONG_PASSWORD);
+  }
+
+  /** For a password that is refused with another error than usual. */
+  public void refusedLogin() {
+    loginRefused = true;
   }
 
   /** Without a response or a refusal, the client has gone. Further calls have no effect. */

@@ -234,7 +234,7 @@ class WhoDidItIT {
         "\"user\":\"root\"",
         "Auth/UserGrantRole",
         "\"target\":{\"role\":\"app\",\"user\":\"bob\"}");
-    kelvin("root", 1, "member remove 123");
+    kelvin("root", 3, "member remove 123");
     line("Cluster/MemberRemove", "\"member\":\"123\"", "\"outcome\":\"refused\"");
     var admin = KelvinCommand.of(node);
     admin.run("admin", "remove", "456", "--node=" + node.peerAddress(), "--user=root:" + PASSWORD);
