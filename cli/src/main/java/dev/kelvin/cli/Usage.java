@@ -26,6 +26,7 @@ final class Usage {
     var since = given.text("--since");
     var request =
         UsageRequest.newBuilder()
+            .setDescend(true)
             .setPrefix(
                 given.parameters().isEmpty()
                     ? ByteString.EMPTY

@@ -1,11 +1,13 @@
 package dev.kelvin.api;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import dev.kelvin.api.call.Answers;
 import dev.kelvin.api.call.Exchange;
 import dev.kelvin.auth.KeyRanges;
 import dev.kelvin.auth.RequestRights;
 import dev.kelvin.proto.care.StatusResponse;
+import dev.kelvin.proto.console.ChangedRequest;
 import dev.kelvin.proto.console.FolderRequest;
 import dev.kelvin.proto.console.LeasePageRequest;
 import dev.kelvin.proto.console.OverviewRequest;
@@ -38,6 +40,10 @@ public final class ConsoleRequests {
         request,
         exchange,
         (catalog, rights) -> catalog.folder(request, rights.readable(), rights.writable()));
+  }
+
+  public void changed(ChangedRequest request, Exchange exchange) {
+    step(request, exchange, (catalog, rights) -> catalog.changed(request, rights.readable()));
   }
 
   public void usage(UsageRequest request, Exchange exchange) {
@@ -133,6 +139,7 @@ public final class ConsoleRequests {
         OverviewResponse.newBuilder()
             .setUser(rights.client().user())
             .setRoot(root)
+            .setReadOnly(rights.writable().ceiling(ByteString.EMPTY) == null)
             .setClusterId(node.clusterId())
             .setMemberId(node.memberId())
             .setLeader(own.getLeader())
@@ -174,6 +181,8 @@ public final class ConsoleRequests {
           .setDiskFree(status.getDiskFree())
           .setShortOfSpace(status.getShortOfSpace())
           .putAllClockOffsetsMillis(status.getClockOffsetsMillisMap())
+          .addAllHolds(status.getHoldsList())
+          .setHoldsSuspended(status.getHoldsSuspended())
           .setLogSize(status.getLogSize())
           .setDamage(status.getDamage());
       excerpt.getMigrationBuilder().setPhase(status.getMigration().getPhase());

@@ -3,6 +3,7 @@ package dev.kelvin.auth;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.console.ChangedRequest;
 import dev.kelvin.proto.console.FolderRequest;
 import dev.kelvin.proto.console.LeasePageRequest;
 import dev.kelvin.proto.console.OverviewRequest;
@@ -59,6 +60,7 @@ public record RequestRights(AuthState state, Principal client, LeaseKeys leases)
       case HistoryStatusRequest _,
           OverviewRequest _,
           FolderRequest _,
+          ChangedRequest _,
           UsageRequest _,
           LeasePageRequest _,
           RevisionAtRequest _,

@@ -9,6 +9,8 @@ import com.google.protobuf.MessageLite;
 import dev.kelvin.auth.KeyRanges;
 import dev.kelvin.auth.Permitted;
 import dev.kelvin.proto.care.SwitchFormatRequest;
+import dev.kelvin.proto.console.ChangedRequest;
+import dev.kelvin.proto.console.ChangedResponse;
 import dev.kelvin.proto.console.FolderRequest;
 import dev.kelvin.proto.console.FolderResponse;
 import dev.kelvin.proto.console.LeasePage;
@@ -32,6 +34,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Function;
@@ -99,7 +102,8 @@ class CatalogTest {
 
   private static List<UsageReport> steps(Feed asked, String prefix, KeyRanges readable) {
     var steps = new ArrayList<UsageReport>();
-    var request = UsageRequest.newBuilder().setPrefix(bytes(prefix)).setRecentSeconds(10);
+    var request =
+        UsageRequest.newBuilder().setPrefix(bytes(prefix)).setRecentSeconds(10).setDescend(true);
     do {
       steps.add(
           ask(
@@ -140,11 +144,14 @@ class CatalogTest {
 
   private void checkFolder(Map<String, Integer> model, FolderRequest request, KeyRanges readable) {
     var prefix = text(request.getPrefix());
+    var search = text(request.getSearch()).toLowerCase(Locale.ROOT);
+    boolean flat = request.getRecursive() || !search.isEmpty();
     var expected =
         keys(model, prefix, readable)
+            .filter(key -> key.substring(prefix.length()).contains(search))
             .map(
                 key -> {
-                  int slash = request.getRecursive() ? -1 : key.indexOf('/', prefix.length());
+                  int slash = flat ? -1 : key.indexOf('/', prefix.length());
                   return slash < 0 ? key + "=" + model.get(key) : key.substring(0, slash + 1);
                 });
     var found =
@@ -173,7 +180,10 @@ class CatalogTest {
               .setRecursive(random.nextInt(4) == 0)
               .build();
       var then = now.toBuilder().setRevision(revision).build();
+      var search = then.toBuilder().setSearch(bytes(random.nextBoolean() ? "B/" : "a")).build();
+      assertEquals(pages(twin, search, TENANT), pages(feed, search, TENANT));
       for (var readable : List.of(KeyRanges.ALL, TENANT, Permitted.ranges())) {
+        checkFolder(earlier, search, readable);
         checkFolder(model, now, readable);
         checkFolder(earlier, then, readable);
         var total = steps(feed, prefix, readable).getLast().getTotal();
@@ -222,6 +232,52 @@ class CatalogTest {
     assertEquals(tally("/r/199", 0, 205, 0, 0), report.getLargestKeys(0));
     assertEquals(15_000, report.getRevisions(0).getDeletions());
     assertEquals(feed.store.revision() - 19, report.getRevisionsList().getLast().getRevision());
+  }
+
+  private List<String> groups() {
+    return steps(feed, "", KeyRanges.ALL).getLast().getChildrenList().stream()
+        .map(child -> text(child.getKey()) + "=" + child.getKeys())
+        .toList();
+  }
+
+  @Test
+  void usageDescendsToWhereSizesDiffer() {
+    IntStream.range(0, 350).forEach(i -> feed.add(Feed.put("session:" + i, "")));
+    feed.apply();
+    assertEquals(List.of("session:=350"), groups());
+
+    IntStream.range(0, 30_000).forEach(i -> feed.add(Feed.put("/r/" + i % 3 / 2 + "/" + i, "")));
+    feed.run(Feed.put("other", ""));
+    assertEquals(List.of("/r/0/=20000", "/r/1/=10000", "session:=350", "other=1"), groups());
+  }
+
+  @Test
+  void aSearchPausesAlsoWithoutAMatch() {
+    IntStream.range(100, 200).forEach(i -> feed.add(Feed.put(i + "/".repeat(10_000), "")));
+    feed.run(Feed.put("z/Web-0", ""));
+    var pages =
+        pages(feed, FolderRequest.newBuilder().setSearch(bytes("wEb")).build(), KeyRanges.ALL);
+    assertEquals(List.of(0, 0, 0, 1), pages.stream().map(FolderResponse::getEntriesCount).toList());
+  }
+
+  @Test
+  void aKeyThatCameAndWentHasChangedForThoseWhoMayReadIt() {
+    feed.run(Feed.put("a/old", ""));
+    var request = ChangedRequest.newBuilder();
+    for (var key : List.of("a/old", "a/gone", "a/go", "other")) {
+      request.addQuestionsBuilder().setKey(bytes(key)).setAfterRevision(feed.store.revision());
+    }
+    feed.run(Feed.put("a/gone", ""));
+    feed.run(Feed.delete("a/gone", ""));
+    feed.run(Feed.put("other", ""));
+    for (var readable : List.of(KeyRanges.ALL, TENANT)) {
+      assertEquals(
+          readable.equals(TENANT)
+              ? List.of(bytes("a/gone"))
+              : List.of(bytes("a/gone"), bytes("other")),
+          ask(feed, ChangedResponse.class, catalog -> catalog.changed(request.build(), readable))
+              .getKeysList());
+    }
   }
 
   @Test

@@ -87,6 +87,7 @@ final class GatewayMethods {
       case "console/top" -> ConsoleGrpc.getTopMethod();
       case "console/overview" -> ConsoleGrpc.getOverviewMethod();
       case "console/folder" -> ConsoleGrpc.getFolderMethod();
+      case "console/changed" -> ConsoleGrpc.getChangedMethod();
       case "console/usage" -> ConsoleGrpc.getUsageMethod();
       case "console/leases" -> ConsoleGrpc.getLeasesMethod();
       default -> null;

@@ -1,9 +1,12 @@
 package dev.kelvin.store.catalog;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kelvin.auth.KeyRanges;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.console.ChangedRequest;
+import dev.kelvin.proto.console.ChangedResponse;
 import dev.kelvin.proto.console.FolderRequest;
 import dev.kelvin.proto.console.LeasePage;
 import dev.kelvin.proto.console.LeasePageRequest;
@@ -25,6 +28,8 @@ import java.util.concurrent.TimeUnit;
 public final class CatalogRows implements Catalog {
   private static final int LEASES = 25;
   private static final int LEASE_KEYS = 5;
+  private static final int MAX_SEARCH_BYTES = 256;
+  private static final int MAX_QUESTIONS = 1000;
 
   /** More than the 130 names of a report take. Its objects can be many times as large. */
   private static final int MAX_REPORT_BYTES = 160 << 10;
@@ -48,13 +53,49 @@ public final class CatalogRows implements Catalog {
     if (refusal != null) {
       return new Outcome.Failed(refusal);
     }
+    if (request.getSearch().size() > MAX_SEARCH_BYTES) {
+      return invalid(
+          "the text to search for must not be longer than " + MAX_SEARCH_BYTES + " bytes");
+    }
     var prefix = request.getPrefix();
+    var end = new KeyPrefix(prefix).end();
     return new Outcome.Done(
         new FolderPage(source, request, readable)
             .read()
-            .setPrefixWritable(writable.contains(prefix, new KeyPrefix(prefix).end()))
+            .setPrefixWritable(writable.contains(prefix, end))
+            .setPartlyWritable(new Folder(prefix, writable).spanFrom(prefix) != null)
+            .setPrefixReadable(readable.contains(prefix, end))
             .setKeyWritable(writable.contains(prefix))
             .build());
+  }
+
+  @Override
+  public Outcome changed(ChangedRequest request, KeyRanges readable) {
+    if (request.getQuestionsCount() > MAX_QUESTIONS) {
+      return invalid("a request must not have more than " + MAX_QUESTIONS + " questions");
+    }
+    var response = ChangedResponse.newBuilder();
+    for (var question : request.getQuestionsList()) {
+      long revision = Math.max(1, question.getAfterRevision());
+      var refusal = Ranges.refusal(source, revision);
+      if (refusal != null) {
+        return new Outcome.Failed(refusal);
+      }
+      if (readable.contains(question.getKey()) && hasVersionAfter(question.getKey(), revision)) {
+        response.addKeys(question.getKey());
+      }
+    }
+    return new Outcome.Done(response.build());
+  }
+
+  private boolean hasVersionAfter(ByteString key, long revision) {
+    var prefix = RowFormat.historyPrefix(key);
+    var end = RowFormat.history(prefix, source.revision() + 1, 0);
+    try (var rows = new RowIterator(source, end, true)) {
+      rows.iterator.seek(RowFormat.history(prefix, revision + 1, 0));
+      RowIterator.check(rows.iterator);
+      return rows.iterator.isValid();
+    }
   }
 
   @Override
@@ -63,15 +104,23 @@ public final class CatalogRows implements Catalog {
     if (request.getPrefix().size() > Folder.NAME_BYTES) {
       return invalid("the prefix must not be longer than " + Folder.NAME_BYTES + " bytes");
     }
-    if (cursor.getReport().size() > MAX_REPORT_BYTES) {
+    if (Math.max(cursor.getReport().size(), cursor.getOuterReport().size()) > MAX_REPORT_BYTES) {
       return BAD_CURSOR;
     }
     try {
+      var parser = DiscardUnknownFieldsParser.wrap(UsageReport.parser());
       var before =
           request.hasFrom()
-              ? DiscardUnknownFieldsParser.wrap(UsageReport.parser()).parseFrom(cursor.getReport())
+              ? parser.parseFrom(cursor.getReport())
               : emptyReport(request, readable, nowMillis);
-      return new Outcome.Done(new UsageStep(source, readable, before, cursor).run());
+      var report = new UsageStep(source, readable, before, cursor).run();
+      var descent = new UsageDescent(source, readable);
+      var outer = parser.parseFrom(cursor.getOuterReport());
+      if (outer.getChildrenCount() > 0) {
+        return new Outcome.Done(descent.resume(outer, report, cursor.getDescents()));
+      }
+      return new Outcome.Done(
+          request.getDescend() && !report.hasNext() ? descent.begin(report, 0) : report);
     } catch (InvalidProtocolBufferException e) {
       return BAD_CURSOR;
     }

@@ -36,8 +36,17 @@ record Folder(ByteString prefix, KeyRanges readable) {
 
   /** Returns the folder directly below this one that has a key, or else the key. */
   ByteString child(ByteString key) {
+    return upTo(key, "/");
+  }
+
+  /** As {@link #child}, but a colon ends a group too, as in {@code session:7}. */
+  ByteString group(ByteString key) {
+    return upTo(key, "/:");
+  }
+
+  private ByteString upTo(ByteString key, String separators) {
     for (int i = prefix.size(); i < key.size(); i++) {
-      if (key.byteAt(i) == '/') {
+      if (separators.indexOf(key.byteAt(i) & 0xff) >= 0) {
         return copy(key, i + 1);
       }
     }

@@ -8,9 +8,13 @@ import dev.kelvin.store.model.Catalog;
 import dev.kelvin.store.model.Version;
 import dev.kelvin.store.scan.DatabaseSource;
 import dev.kelvin.store.scan.JournalRows;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a page of a folder. It seeks past each folder below, so the keys in these cost nothing. */
+/**
+ * Reads a page of a folder. Unless it lists or searches the folders below, it seeks past them, so
+ * their keys cost nothing.
+ */
 final class FolderPage {
   private static final int MAX_ENTRIES = 1000;
 
@@ -18,6 +22,7 @@ final class FolderPage {
   private final Folder folder;
   private final FolderRequest request;
   private final long limit;
+  private final String search;
   private final FolderResponse.Builder page = FolderResponse.newBuilder();
 
   /**
@@ -30,6 +35,7 @@ final class FolderPage {
     this.request = request;
     folder = new Folder(request.getPrefix(), readable);
     limit = request.getLimit() > 0 ? Math.min(request.getLimit(), MAX_ENTRIES) : MAX_ENTRIES;
+    search = folded(request.getSearch());
     page.setRevision(request.getRevision() > 0 ? request.getRevision() : source.revision());
   }
 
@@ -51,11 +57,11 @@ final class FolderPage {
           return null;
         }
         bytes += key.size();
-        if (!rows.exists()) {
+        if (!rows.exists() || !matches(key)) {
           continue;
         }
         var child = folder.child(key);
-        if (!request.getRecursive() && folder.isFolder(child)) {
+        if (!request.getRecursive() && search.isEmpty() && folder.isFolder(child)) {
           page.addEntriesBuilder().setKey(child).setFolder(true);
           return Folder.after(child);
         }
@@ -63,6 +69,21 @@ final class FolderPage {
       }
     }
     return span.end();
+  }
+
+  private boolean matches(ByteString key) {
+    return search.isEmpty() || folded(key.substring(folder.prefix().size())).contains(search);
+  }
+
+  /** Returns a character for each byte, with a to z for A to Z. */
+  private static String folded(ByteString text) {
+    var bytes = text.toByteArray();
+    for (int i = 0; i < bytes.length; i++) {
+      if (bytes[i] >= 'A' && bytes[i] <= 'Z') {
+        bytes[i] = (byte) Character.toLowerCase(bytes[i]);
+      }
+    }
+    return new String(bytes, StandardCharsets.ISO_8859_1);
   }
 
   private void add(ByteString key, Version version) {

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * depend on their number.
  */
 final class UsageSums {
-  private static final int CHILDREN = 30;
+  static final int CHILDREN = 30;
   private static final int LARGEST_KEYS = 20;
   private static final int REVISIONS = 20;
 
@@ -57,7 +57,7 @@ final class UsageSums {
 
   void begin(ByteString key) {
     name = Folder.name(key);
-    var next = folder.child(name);
+    var next = folder.group(name);
     if (!next.equals(child.getKey())) {
       rank(child.build());
       child.clear().setKey(next);
@@ -119,7 +119,7 @@ final class UsageSums {
     return report();
   }
 
-  private UsageReport report() {
+  UsageReport report() {
     var order = Ranking.order(Tally::getBytes);
     var report =
         before.toBuilder().setTotal(total).clearChildren().clearLargestKeys().clearRevisions();

@@ -1,6 +1,7 @@
 package dev.kelvin.store.model;
 
 import dev.kelvin.auth.KeyRanges;
+import dev.kelvin.proto.console.ChangedRequest;
 import dev.kelvin.proto.console.FolderRequest;
 import dev.kelvin.proto.console.LeasePageRequest;
 import dev.kelvin.proto.console.UsageRequest;
@@ -16,6 +17,8 @@ public interface Catalog {
   int PAGE_BYTES = 256 << 10;
 
   Outcome folder(FolderRequest request, KeyRanges readable, KeyRanges writable);
+
+  Outcome changed(ChangedRequest request, KeyRanges readable);
 
   Outcome usage(UsageRequest request, KeyRanges readable, long nowMillis);
 

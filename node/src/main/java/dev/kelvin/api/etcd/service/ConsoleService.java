@@ -4,6 +4,7 @@ import static dev.kelvin.api.etcd.wire.RequestParser.parse;
 
 import dev.kelvin.api.ConsoleRequests;
 import dev.kelvin.api.TopRequests;
+import dev.kelvin.proto.console.ChangedRequest;
 import dev.kelvin.proto.console.ConsoleGrpc;
 import dev.kelvin.proto.console.FolderRequest;
 import dev.kelvin.proto.console.LeasePageRequest;
@@ -33,16 +34,12 @@ final class ConsoleService implements BindableService {
     return context.bind(
         ConsoleGrpc.getServiceDescriptor(),
         Map.of(
-            "Top",
-            (in, call) -> top.top(parse(TopRequest.parser(), in), call),
-            "Overview",
-            (in, call) -> console.overview(parse(OverviewRequest.parser(), in), call),
-            "Folder",
-            (in, call) -> console.folder(parse(FolderRequest.parser(), in), call),
-            "Usage",
-            (in, call) -> console.usage(parse(UsageRequest.parser(), in), call),
-            "Leases",
-            (in, call) -> console.leases(parse(LeasePageRequest.parser(), in), call)),
+            "Top", (in, call) -> top.top(parse(TopRequest.parser(), in), call),
+"Overview", (in, call) -> console.overview(parse(OverviewRequest.parser(), in), call),
+            "Folder", (in, call) -> console.folder(parse(FolderRequest.parser(), in), call),
+            "Changed", (in, call) -> console.changed(parse(ChangedRequest.parser(), in), call),
+            "Usage", (in, call) -> console.usage(parse(UsageRequest.parser(), in), call),
+            "Leases", (in, call) -> console.leases(parse(LeasePageRequest.parser(), in), call)),
         Map.of());
   }
 }
