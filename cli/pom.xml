@@ -25,7 +25,7 @@
       </exclusions>
     </dependency>
     <dependency>
-      <!-- For kubectl kelvin. -->
+      <!-- For kubectl kelvin and kelvin import. -->
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
       <optional>true</optional>

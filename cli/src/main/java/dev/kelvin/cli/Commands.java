@@ -140,6 +140,21 @@ public final class Commands {
                   .with(History.AT, Authors.AUTHOR)
                   .with(PrefixRestore.OPTIONS.toArray(Option[]::new)),
               command(
+                      "export",
+                      "[FILE]",
+                      Export::run,
+                      "Writes the keys with a prefix to a file, or to standard output.",
+                      "Needs --prefix. Exit code 3 if there is no such key.")
+                  .with(PrefixRestore.PREFIX, KeyArgument.ESCAPED, AT),
+              command(
+                      "import",
+                      "[FILE]",
+                      Import::run,
+                      "Writes the keys of an export into the cluster, after a preview.",
+                      "Without FILE, reads standard input. Keys that the file lacks stay.",
+                      "Exit code 4 if a key has changed since the preview.")
+                  .with(Import.OPTIONS.toArray(Option[]::new)),
+              command(
                       "usage",
                       "[PREFIX]",
                       Usage::run,

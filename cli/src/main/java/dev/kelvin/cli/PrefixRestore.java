@@ -48,6 +48,7 @@ public final class PrefixRestore {
   private final Session session;
   private final KeyArgument prefix;
   private final Keys.Range range;
+  private final boolean prunes;
   private final boolean confirmed;
   private final boolean dryRun;
   private final int maxOperations;
@@ -65,8 +66,16 @@ public final class PrefixRestore {
    * @throws UsageException if they are wrong
    */
   public PrefixRestore(Given given, Session session) {
+    this(given, session, prefix(given), true);
+  }
+
+  /**
+   * @param prunes whether the keys that the source lacks are deleted
+   */
+  PrefixRestore(Given given, Session session, KeyArgument prefix, boolean prunes) {
     this.session = session;
-    prefix = prefix(given);
+    this.prefix = prefix;
+    this.prunes = prunes;
     range = prefix.prefixRange();
     confirmed = given.flag(YES.name());
     dryRun = given.flag(DRY_RUN.name());
@@ -90,14 +99,14 @@ public final class PrefixRestore {
   /**
    * Shows the preview, asks, and writes.
    *
-   * @param sourceRevision the revision of the source, for the output
+   * @param sourceRevision the revision of the source, for the output; 0 for a file
    * @return the exit code
    */
   public int run(KeySource source, long sourceRevision) throws IOException {
     long revision = previewRevision();
     var previewed = RevisionCursor.source(session, revision);
     var preview = new RestorePreview(session, leases, maxOperations, maxListed());
-    Change.between(previewed, source, range, preview);
+    Change.between(previewed, source, range, wanted(preview));
     if (preview.writes() == 0) {
       prefix.checkNoDifference(previewed, source, session);
     }
@@ -138,6 +147,14 @@ public final class PrefixRestore {
     return dryRun || session.json() ? Long.MAX_VALUE : LISTED_KEYS;
   }
 
+  private Change.Sink wanted(Change.Sink sink) {
+    return change -> {
+      if (prunes || !change.deletes()) {
+        sink.accept(change);
+      }
+    };
+  }
+
   private void confirm(RestorePreview preview, String howToWrite) throws IOException {
     if (confirmed) {
       return;
@@ -173,7 +190,7 @@ public final class PrefixRestore {
 
   private void write(KeySource previewed, KeySource source, RestoreWriter writer) {
     try {
-      Change.between(previewed, source, range, writer);
+      Change.between(previewed, source, range, wanted(writer));
       writer.flush();
     } catch (FailedException e) {
       throw writer.stopped(e.exit(), String.valueOf(e.getMessage()));

@@ -97,8 +97,13 @@ final class RestorePreview implements Change.Sink {
       session.println("... and " + unlisted + " more, which --dry-run lists");
     }
     session.println(
-        "From revision %d back to %d: %d to create, %d to update, %d to delete."
-            .formatted(previewRevision, sourceRevision, creates, updates, deletes));
+        "From revision %d %s: %d to create, %d to update, %d to delete."
+            .formatted(
+                previewRevision,
+                sourceRevision == 0 ? "to the file" : "back to " + sourceRevision,
+                creates,
+                updates,
+                deletes));
     if (skipped > 0) {
       session.println(
           "This skips %s whose lease has ended. --detach-ended-leases writes such keys without a lease."

@@ -1,5 +1,10 @@
 package dev.kelvin.cli;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.PushbackInputStream;
+import java.io.Reader;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
@@ -62,6 +67,19 @@ public final class SavedText {
           "is in UTF-16 without a byte-order mark: save it in UTF-8");
     }
     return text;
+  }
+
+  /**
+   * Reads a text of any length, in UTF-8 if it has no mark. The reader throws a {@link
+   * CharacterCodingException} where the text does not match its encoding.
+   */
+  static Reader reader(InputStream text) throws IOException {
+    var in = new PushbackInputStream(text, 4);
+    var start = in.readNBytes(4);
+    var mark = Arrays.stream(Mark.values()).filter(each -> each.begins(start)).findFirst();
+    int skipped = mark.map(each -> each.bytes.length).orElse(0);
+    in.unread(start, skipped, start.length - skipped);
+    return new InputStreamReader(in, mark.orElse(Mark.UTF_8).charset.newDecoder());
   }
 
   private static byte[] encoded(byte[] text, Mark mark) {

@@ -33,12 +33,13 @@ class ConsoleCallsIT {
   @Test
   void theManualsSessionFilesAndLeaseIds() throws Exception {
     var kelvin = start("--bootstrap");
-    var session = DocumentSession.read(Path.of("../docs/console.md"));
-    assertFalse(session.isEmpty());
-    for (var step : session) {
-      assertEquals(
-          step.output(),
-          KelvinCommand.run(kelvin.shell(step.command()), new byte[0]).out().stripTrailing());
+    for (var page : List.of("console.md", "export.md")) {
+      var session = DocumentSession.read(Path.of("../docs", page));
+      assertFalse(session.isEmpty());
+      for (var step : session) {
+        var shell = kelvin.shell(step.command()).directory(dir.toFile());
+        assertEquals(step.output(), KelvinCommand.run(shell, new byte[0]).out().stripTrailing());
+      }
     }
 
     assertTrue(

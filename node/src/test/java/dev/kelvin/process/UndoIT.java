@@ -17,10 +17,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
 import org.junit.jupiter.api.AfterAll;
@@ -36,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code kelvin history}, {@code diff} and {@code undo} against a real node. */
+/** {@code kelvin history}, {@code diff}, {@code undo} and {@code import} against a real node. */
 @Tag("beside-others")
 @Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -132,6 +135,51 @@ class UndoIT {
       var output = kelvin(0, step.command().substring("kelvin ".length())).strip();
       assertEquals(step.output().replaceAll(time, ""), output.replaceAll(time, ""));
     }
+  }
+
+  @Test
+  void anImportWritesTheExportedRevisionAndDeletesOnlyOnRequest() {
+    var file = dir.resolve("kept.jsonl");
+    kelvin(0, "export " + file + lose("kept/", 2), "Exported 2 keys");
+    kelvin(3, "export --prefix kept/ " + file, "no key has this prefix");
+    Kv.put(node, "kept/1", "new");
+    Kv.put(node, "kept/3", "new");
+    kelvin(2, "import " + file, "1 to create, 1 to update, 0 to delete", "nothing was written");
+    long previewed = revision();
+    Kv.put(node, "kept/1", "newer");
+    kelvin(4, "import --yes " + file + " --preview-revision " + previewed, "skip kept/1");
+    kelvin(0, "import --yes " + file);
+    assertEquals("kept/1 1 kept/2 2 kept/3 new", keys("kept/"));
+    kelvin(0, "import --yes --prune " + file, "delete kept/3");
+    kelvin(0, "import --yes --to-prefix moved- " + file);
+    assertEquals("kept/1 1 kept/2 2", keys("kept/"));
+    assertEquals("moved-1 1 moved-2 2", keys("moved-"));
+  }
+
+  @Test
+  void anImportReadsFilesAsPeopleSaveThemAndRefusesDamage() throws IOException {
+    fill("file/", 2, "ü");
+    var text = kelvin(0, "export --prefix file/");
+    var file = dir.resolve("saved.jsonl");
+    for (var charset : List.of(UTF_8, StandardCharsets.UTF_16LE)) {
+      Files.writeString(file, "\uFEFF" + text.replace("\n", "\r\n") + "\r\n", charset);
+      kelvin(0, "import " + file, "0 to create, 0 to update");
+    }
+    var bytes = text.getBytes(UTF_8);
+    for (int i = 0; i < bytes.length - 1; i++) {
+      var damaged = bytes.clone();
+      damaged[i] ^= 1;
+      for (var variant : List.of(damaged, ByteString.copyFrom(bytes, 0, i).toByteArray())) {
+        Files.write(file, variant);
+        kelvin(2, "import --yes " + file, "nothing was imported");
+      }
+    }
+    Files.writeString(file, text + text);
+    kelvin(2, "import --yes " + file, "line 5: nothing may follow");
+    Files.writeString(
+        file, text.replace("1ü", "edited").replaceAll("(checksum\":\")\\w+", "$1none"));
+    kelvin(0, "import --yes " + file);
+    assertEquals("file/1 edited file/2 2ü", keys("file/"));
   }
 
   @Test
