@@ -1,3 +1,4 @@
+import { useBackups } from "./cluster/backups.js";
 import { ClusterView } from "./cluster/view.js";
 import { problems } from "./cluster/problems.js";
 import { useSamples } from "./cluster/samples.js";
@@ -46,7 +47,8 @@ function App() {
   const [message, notify] = useState(/** @type {Markup} */ (undefined));
   const { data: overview, error } = useLoad(api.overview, [], 1000);
   const samples = useSamples(overview);
-  const found = overview ? problems(overview, samples) : [];
+  const backups = useBackups(overview);
+  const found = overview ? problems(overview, samples, backups) : [];
   const view = VIEWS.find((each) => each.name === route.view);
   const needsLogin = error instanceof CallError && error.needsLogin;
 
@@ -60,6 +62,7 @@ function App() {
   useEffect(() => {
     document.title = view ? `${view.title} · Kelvin` : "Kelvin";
   }, [view]);
+  useLayoutEffect(() => notify(undefined), [view]);
   // Another user must not see what the last one has left open.
   useLayoutEffect(() => {
     open(undefined);
@@ -103,11 +106,11 @@ function App() {
       }
       ${
         overview
-          ? html`<div class="stack ${error ? "outdated" : ""}"><${view?.View ?? NoView} route=${route} samples=${samples} problems=${found} /></div>`
+          ? html`<div class="stack ${error ? "outdated" : ""}"><${view?.View ?? NoView} route=${route} samples=${samples} backups=${backups} problems=${found} /></div>`
           : !error && html`<${Loading} />`
       }
     </main>
-    ${message && html`<div class="toast row" role="status">${message}<button class="plain" aria-label="Dismiss" onClick=${() => notify(undefined)}>×</button></div>`}
+    ${message && html`<div class="toast row" role="status" key=${message} onAnimationEnd=${() => notify(undefined)}>${message}<button class="plain" aria-label="Dismiss" onClick=${() => notify(undefined)}>×</button></div>`}
     ${dialog}
     ${needsLogin && html`<${Login} />`}
   <//>`;

@@ -1,7 +1,9 @@
 // Says what is wrong with a cluster. Commands stand between backticks.
-import { duration, hexId, number, size } from "../shared/format.js";
+import { count, duration, hexId, number, size } from "../shared/format.js";
+import { STALE_SECONDS } from "./backups.js";
 
 /** @import {Member, Overview} from "../shared/api.js" */
+/** @import {Backup} from "./backups.js" */
 /** @import {Sample} from "./samples.js" */
 /** @typedef {{level: "error" | "warning", title: string, remedy: string}} Problem */
 
@@ -97,6 +99,12 @@ function* ofMember(member, overview, samples) {
       "Synchronize the clocks of the machines. History and backups show their times.",
     );
   }
+  if (member.holdsSuspended) {
+    yield warning(
+      `${name} keeps no compacted changes for backups, because its store takes half of its room.`,
+      `A backup that lags can get a gap. ${FREE_SPACE} Or enlarge the quota or the volume.`,
+    );
+  }
   if (!vitals) return;
   if (vitals.diskHangs)
     yield error(`The disk of ${name} finishes no write.`, "Check its volume, or move the member to another machine.");
@@ -130,12 +138,33 @@ function* ofMember(member, overview, samples) {
   }
 }
 
+/** @param {Backup} backup */
+function* ofBackup({ name, broken, silent, late, ageSeconds, lagRevisions }) {
+  if (broken) {
+    yield error(
+      `The backup ${name} has a gap, because the cluster has removed changes that it lacks.`,
+      "If its writer runs, it goes on with a new snapshot. Read the writer's log.",
+    );
+  } else if (silent) {
+    yield warning(
+      `The backup ${name} was last heard of ${duration(ageSeconds)} ago.`,
+      "Start its writer, `kelvin backup run`, or read its log. The cluster keeps the changes for it for an hour.",
+    );
+  } else if (late) {
+    yield warning(
+      `The backup ${name} is ${count(lagRevisions, "revision")} and more than ${duration(STALE_SECONDS)} behind.`,
+      "Its writer runs. Check its log, and whether it can write to its target.",
+    );
+  }
+}
+
 /**
  * Errors come first.
- * @param {Overview} overview @param {Sample[]} samples
+ * @param {Overview} overview @param {Sample[]} samples @param {Backup[]} backups
  */
-export const problems = (overview, samples) =>
+export const problems = (overview, samples, backups) =>
   [
     ...ofCluster(overview, samples),
     ...overview.members.flatMap((member) => [...ofMember(member, overview, samples)]),
+    ...backups.flatMap((backup) => [...ofBackup(backup)]),
   ].sort((a, b) => a.level.localeCompare(b.level));

@@ -2,14 +2,15 @@ import { count, duration, hexId, number, size, time } from "../shared/format.js"
 import { useApp } from "../shared/hooks.js";
 import { html } from "../shared/preact.js";
 import { Bar, Facts, Notice, Table } from "../shared/widgets.js";
+import { Backups } from "./backups.js";
 import { Plot } from "./plot.js";
 import { sum } from "./samples.js";
 
 /** @import {Member, Vitals} from "../shared/api.js" */
 /** @import {Sample} from "./samples.js" */
 
-/** @param {{samples: Sample[], problems: import("./problems.js").Problem[]}} props */
-export function ClusterView({ samples, problems }) {
+/** @param {{samples: Sample[], backups: import("./backups.js").Backup[], problems: import("./problems.js").Problem[]}} props */
+export function ClusterView({ samples, backups, problems }) {
   const { overview } = useApp();
   const { members, root } = overview;
   const self = members.find((member) => member.id === overview.memberId);
@@ -41,6 +42,7 @@ export function ClusterView({ samples, problems }) {
       ${root && html`<th class="number">Log</th><th>Disk</th><th>Certificates end</th><th>Version</th>`}`}>
       ${members.map((member) => html`<${MemberRow} key=${member.id} member=${member} />`)}
     <//>
+    ${root && html`<${Backups} backups=${backups} />`}
     ${self?.vitals && html`<${Pools} members=${members} names=${self.vitals.pools.map((pool) => pool.name)} />`}`;
 }
 

@@ -5,6 +5,7 @@ import { useApp, useLoad } from "../shared/hooks.js";
 import { html } from "../shared/preact.js";
 import { call, write } from "../shared/session.js";
 import { Dialog, Name, loaded } from "../shared/widgets.js";
+import { reversed, stateAt } from "./plan.js";
 import { undoable } from "./undo.js";
 
 const WAY_BACK = "You can undo this until the history is compacted.";
@@ -14,9 +15,10 @@ export function DeleteKey({ entry }) {
   const { notify } = useApp();
   const { key } = entry;
   async function remove() {
-    const revision = await api.commit([{ key, before: entry }]);
+    const changes = [{ key, before: entry }];
+    const revision = await api.commit(changes);
     if (!revision) throw new Error("Somebody else has changed this key. Nothing was deleted. Cancel to see it.");
-    notify(undoable("Deleted 1 key.", { key }, revision));
+    notify(undoable("Deleted 1 key.", { key }, () => reversed(changes, revision)));
   }
   return html`<${Dialog} danger title="Delete this key?" verb="Delete 1 key" action=${remove}><${Name} of=${key} /><p class="muted">${WAY_BACK}</p><//>`;
 }
@@ -37,10 +39,17 @@ export function DeletePrefix({ prefix }) {
       throw new Error("Somebody else has written one of these keys. Nothing was deleted. They are counted again.");
     }
     const deleted = Number(responses[0].response_delete_range.deleted ?? 0);
+    const revision = Number(header.revision);
+    /** @param {import("./plan.js").Check} check */
+    async function wayBack(check) {
+      const entries = await stateAt({ prefix }, revision - 1, check);
+      return reversed(
+        entries.map((before) => ({ key: before.key, before })),
+        revision,
+      );
+    }
     notify(
-      deleted
-        ? undoable(`Deleted ${count(deleted, "key")}.`, { prefix }, Number(header.revision))
-        : "The keys were deleted already.",
+      deleted ? undoable(`Deleted ${count(deleted, "key")}.`, { prefix }, wayBack) : "The keys were deleted already.",
     );
   }
   return html`<${Dialog} danger title="Delete all keys with this prefix?" verb=${keys > 0 && `Delete ${count(keys, "key")}`} action=${remove}>

@@ -3,12 +3,17 @@ import { asText, encode, parseHex, parseKey, showKey, toHex } from "../shared/by
 import { useApp } from "../shared/hooks.js";
 import { html, useState } from "../shared/preact.js";
 import { go } from "../shared/route.js";
+import { call } from "../shared/session.js";
 import { Choice, Dialog, Failure, Field, Name, Notice } from "../shared/widgets.js";
 import { Diff } from "./diff.js";
+import { reversed } from "./plan.js";
 import { FORMATS, formatOf, syntaxError } from "./syntax.js";
 import { undoable } from "./undo.js";
 
 /** @typedef {{format: string, text: string, lineEnd: string}} Draft */
+
+/** That of etcd's leases. */
+const MAX_TTL_SECONDS = 9e9;
 
 /** @param {Draft} draft */
 const valueOf = ({ format, text, lineEnd }) =>
@@ -54,29 +59,32 @@ export function Editor({ name, entry }) {
     const key = entry?.key ?? parseKey(fields.key);
     const mistake = syntaxError(draft.text, draft.format);
     if (mistake) throw new Error(`${mistake} Choose Text to save it as it is.`);
-    const revision = await api.commit([
-      { key, before: base, after: { value: valueOf(draft), lease: base?.lease ?? "" } },
-    ]);
+    const value = valueOf(draft);
+    const lease = fields.ttl ? await api.grantLease(Number(fields.ttl)) : (base?.lease ?? "");
+    const changes = [{ key, before: base, after: { value, lease } }];
+    const revision = await api.commit(changes);
     if (!revision) {
+      if (fields.ttl) await call("lease/revoke", { ID: lease });
       if (!entry) throw new Error("This key exists already. Nothing was saved.");
       const current = await api.entryAt(key, 0);
       setBase(current);
       throw new Error(`Somebody else has ${current ? "changed" : "deleted"} this key. Nothing was saved.`);
     }
-    notify(undoable(`Saved as revision ${revision}.`, { key }, revision));
+    notify(undoable(`Saved as revision ${revision}.`, { key }, () => reversed(changes, revision)));
     go("keys", { key });
   }
 
   return html`<${Dialog} wide title=${entry ? html`Edit <${Name} of=${name} />` : "New key"} danger=${conflict} unsaved=${draft !== first} verb=${conflict ? "Overwrite" : "Save"} action=${save}>
     ${!entry && html`<${Field} label="Key" class="name" name="key" required defaultValue=${showKey(name)} hint=${"A slash makes a folder. \\xff stands for one byte."} />`}
+    ${!entry && html`<${Field} label="Time to live, in seconds" name="ttl" type="number" min="1" max=${MAX_TTL_SECONDS} hint="The key gets a new lease, and is deleted when that ends. Without a time, it stays." />`}
     <div class="row">
       <${Choice} options=${FORMATS} chosen=${draft.format} choose=${switchTo} />
       <span class="muted">${base?.lease && "The key keeps its lease."}</span>
     </div>
     <${Failure} error=${formatError} />
-    <textarea aria-label="Value" rows=${conflict ? 8 : 14} spellcheck=${false} autofocus=${Boolean(entry)} value=${draft.text}
+    <textarea aria-label="Value" rows=${conflict || !entry ? 8 : 14} spellcheck=${false} autofocus=${Boolean(entry)} value=${draft.text}
       onInput=${(/** @type {EventOf<HTMLTextAreaElement>} */ event) => setDraft({ ...draft, text: event.currentTarget.value })} />
     ${entry?.lease && !base?.lease && html`<${Notice} level="warning" title="The key has lost its lease">If you write it now, it never expires.<//>`}
-    ${conflict && html`<h2>What has changed since you began</h2><${Diff} before=${entry?.value} after=${base?.value} />`}
+    ${conflict && html`<h2>What has changed since you began</h2><div class="list" tabindex="0"><${Diff} before=${entry?.value} after=${base?.value} /></div>`}
   <//>`;
 }

@@ -4,6 +4,7 @@ import { useApp, useLoad } from "../shared/hooks.js";
 import { html, useMemo } from "../shared/preact.js";
 import { link } from "../shared/route.js";
 import { Crumbs, Empty, Facts, loaded } from "../shared/widgets.js";
+import { CopyKey } from "./copy.js";
 import { DeleteKey } from "./deletion.js";
 import { ChangeRow } from "./diff.js";
 import { Editor } from "./editor.js";
@@ -43,10 +44,12 @@ export function KeyView({ route: { key, at } }) {
     <header class="row">
       <div class="grow"><${Crumbs} path=${key} href=${(/** @type {string} */ prefix) => link("keys", { prefix, at })} /></div>
       ${page && !writable && html`<span class="badge">read-only</span>`}
+      ${!at && entry && !overview.readOnly && html`<button onClick=${() => open(html`<${CopyKey} entry=${entry} />`)}>Copy</button>`}
       ${
         !at &&
         writable &&
         html`
+        ${entry && html`<button onClick=${() => open(html`<${CopyKey} renames entry=${entry} />`)}>Rename</button>`}
         ${entry && html`<button class="danger" onClick=${() => open(html`<${DeleteKey} entry=${entry} />`)}>Delete</button>`}
         <button class="primary" data-key="e" onClick=${() => open(html`<${Editor} name=${key} entry=${entry} />`)}>${entry ? "Edit" : "Create"}</button>`
       }

@@ -3,13 +3,13 @@ import { count, time } from "../shared/format.js";
 import { useApp, useLoad } from "../shared/hooks.js";
 import { html } from "../shared/preact.js";
 import { go, link } from "../shared/route.js";
-import { Dialog, Field, Loading, Name, Notice, Table, loaded } from "../shared/widgets.js";
+import { ActionsHead, Dialog, Field, Loading, Name, Notice, Table, loaded } from "../shared/widgets.js";
 import { UndoButton } from "./undo.js";
 
-/** @param {{scope: import("./plan.js").Scope, at: number, timeMillis?: number, writable?: boolean}} props */
+/** @param {{scope: import("./plan.js").Scope, at: number, timeMillis?: number, writable?: boolean}} props the time is missing until the revision is read */
 export const PastNotice = ({ scope, at, timeMillis, writable }) =>
   at > 0 &&
-  html`<${Notice} level="warning" title="This is the past" action=${html`
+  html`<${Notice} level="warning" title=${timeMillis !== undefined && "This is the past"} action=${html`
     ${writable && html`<${UndoButton} scope=${scope} revision=${at}>Restore this state<//>`}
     <a class="button" href=${link("keys", scope)}>Back to now</a>`}>
     Revision ${at}${timeMillis ? `, of ${time(timeMillis)}` : ""}.
@@ -18,7 +18,7 @@ export const PastNotice = ({ scope, at, timeMillis, writable }) =>
 /** @param {{prefix: string, writable?: boolean}} props */
 export function FolderHistory({ prefix, writable }) {
   const { compactRevision, revision } = useApp().overview;
-  const usage = useLoad((/** @type {(partial: api.Usage) => void} */ progress) => api.usage(prefix, 0, progress), []);
+  const usage = useLoad((/** @type {(partial: api.Usage) => void} */ progress) => api.usage(prefix, {}, progress), []);
   /** @param {Record<string, string>} fields */
   async function show(fields) {
     if (!fields.revision === !fields.time) throw new Error("Give either a revision or a time.");
@@ -33,7 +33,7 @@ export function FolderHistory({ prefix, writable }) {
       if (!complete)
         return html`<${Loading} text="Looking for the latest changes among ${count(total.versions, "version")}…" />`;
       if (!revisions.length) return html`<p class="muted">The history has no change of these keys.</p>`;
-      return html`<${Table} head=${html`<th>Revision</th><th>Time</th><th class="main">Latest changes</th><th />`}>
+      return html`<${Table} head=${html`<th>Revision</th><th>Time</th><th class="main">Latest changes</th><${ActionsHead} />`}>
         ${revisions.map(
           ({ revision, timeMillis, firstKey, puts, deletions }) => html`<tr>
           <td><a href=${link("keys", { prefix, at: revision })}>${revision}</a></td>
@@ -43,7 +43,7 @@ export function FolderHistory({ prefix, writable }) {
             ${deletions > 0 && html`<span class="badge error">${count(deletions, "deletion")}</span>`}
             <span><${Name} of=${firstKey} />${puts + deletions > 1 && ", …"}</span>
           </div></td>
-          <td>${writable && html`<${UndoButton} plain scope=${{ prefix }} revision=${revision - 1}>Undo from here<//>`}</td>
+          <td class="actions">${writable && html`<${UndoButton} plain scope=${{ prefix }} revision=${revision - 1}>Undo from here<//>`}</td>
         </tr>`,
         )}
       <//>`;

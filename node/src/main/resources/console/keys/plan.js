@@ -1,79 +1,145 @@
-// Finds the writes that put keys back as they were, by the rules of `kelvin undo`.
+// Finds the writes of an undo or an import. docs/undo.md has the rules, in "What undo writes".
 import * as api from "../shared/api.js";
 
 /** @typedef {{prefix: string} | {key: string}} Scope */
+/** @typedef {api.Change & {seenRevision: number}} Step at that revision, the key was as it is in `before` */
+/** @typedef {{key: string, reason: string}} Skip */
+/** @typedef {{steps: Step[], skips: Skip[]}} Plan */
+/** @typedef {() => void} Check throws if nobody waits any more */
 
-/** What the browser reads of each of the two states. */
-const MAX_STATE_BYTES = 32 << 20;
+/** What the browser keeps of one state. */
+export const MAX_STATE_BYTES = 32 << 20;
+export const TOO_MUCH =
+  "These keys are too much for a browser. The commands kelvin undo, kelvin export and kelvin import have no limit.";
 
-/** What a key takes beside its bytes, in a transaction or in memory. */
+/** What a key takes in memory beside its bytes. */
 const ENTRY_BYTES = 200;
 
-/** @param {Scope} scope @param {number} revision @param {() => void} check throws if nobody waits any more */
-async function stateAt(scope, revision, check) {
+const MAX_TXN_KEYS = 128;
+const MAX_TXN_BYTES = 1 << 20;
+const OPERATION_BYTES = 64;
+
+/** @param {Scope} scope */
+export const nameOf = (scope) => ("key" in scope ? scope.key : scope.prefix);
+
+/** @param {{key: string, value: string}} entry */
+export const memoryBytes = ({ key, value }) => ENTRY_BYTES + key.length + value.length;
+
+/** @param {Scope} scope @param {number} revision @param {Check} check */
+export async function stateAt(scope, revision, check) {
   if ("key" in scope) {
     const entry = await api.entryAt(scope.key, revision);
-    return new Map(entry ? [[entry.key, entry]] : []);
+    return entry ? [entry] : [];
   }
-  /** @type {Map<string, api.Entry>} */
-  const state = new Map();
+  /** @type {api.Entry[]} */
+  const entries = [];
   let bytes = 0;
-  let page = { next: "", revision, entries: /** @type {api.Entry[]} */ ([]) };
+  let from = "";
   do {
     check();
-    page = await api.folder(scope.prefix, { from: page.next, revision: page.revision, recursive: true });
-    for (const entry of page.entries) {
-      state.set(entry.key, entry);
-      bytes += ENTRY_BYTES + entry.key.length + entry.value.length;
-    }
-    if (bytes > MAX_STATE_BYTES)
-      throw new Error(
-        "These keys are too much for a browser. Choose a longer prefix, or run kelvin undo with this --prefix, and with this revision for --at.",
-      );
-  } while (page.next);
-  return state;
+    const page = await api.folder(scope.prefix, { from, revision, recursive: true });
+    entries.push(...page.entries);
+    for (const entry of page.entries) bytes += memoryBytes(entry);
+    if (bytes > MAX_STATE_BYTES) throw new Error(TOO_MUCH);
+    from = page.next;
+  } while (from);
+  return entries;
 }
 
-/** @param {Scope} scope @param {number} revision @param {() => void} check throws if nobody waits any more */
-export async function differences(scope, revision, check) {
-  const [then, now] = await Promise.all([stateAt(scope, revision, check), stateAt(scope, 0, check)]);
-  const changes = [...new Set([...then.keys(), ...now.keys()])]
-    .sort()
-    .map((key) => ({ key, before: now.get(key), after: then.get(key) }))
+/**
+ * Leads from the current state to another one.
+ * @param {Scope} scope @param {api.Content[]} target @param {Check} check @returns {Promise<Step[]>}
+ */
+export async function stepsTo(scope, target, check) {
+  const { revision } = await api.folder(nameOf(scope), { limit: 1 });
+  const [now, wanted] = [await stateAt(scope, revision, check), target].map(
+    (entries) => new Map(entries.map((entry) => [entry.key, entry])),
+  );
+  return [...new Set([...now.keys(), ...wanted.keys()])]
+    .map((key) => ({
+      key,
+      before: /** @type {api.Entry} */ (now.get(key)),
+      after: wanted.get(key),
+      seenRevision: revision,
+    }))
     .filter(differs);
-  /** @type {Set<string | undefined>} */
-  const endedLeases = new Set();
-  for (const lease of new Set(changes.map((change) => change.after?.lease))) {
-    check();
-    if (lease && (await api.secondsLeft(lease)) < 0) endedLeases.add(lease);
-  }
-  return {
-    /** @type {api.Change[]} */
-    changes: changes.filter((change) => !endedLeases.has(change.after?.lease)),
-    /** Those whose lease has ended, as they can be written without it. */
-    detached: changes
-      .flatMap(({ after, ...change }) =>
-        after && endedLeases.has(after.lease) ? [{ ...change, after: { ...after, lease: "" } }] : [],
-      )
-      .filter(differs),
-  };
 }
 
-/** @param {api.Change} change */
-const differs = ({ before, after }) => before?.value !== after?.value || before?.lease !== after?.lease;
+/**
+ * The steps that take changes back.
+ * @param {api.Change[]} changes @param {number} revision at which they were written @returns {Step[]}
+ */
+export const reversed = (changes, revision) =>
+  changes.map(({ key, before, after }) => ({
+    key,
+    before: after && { ...after, revision },
+    after: before,
+    seenRevision: revision,
+  }));
 
-/** @param {api.Change[]} changes @param {api.Overview} limits */
-export function transactions(changes, { maxTxnOps, maxRequestBytes }) {
-  /** @type {api.Change[][]} */
+/**
+ * Skips the keys that were written since they were seen.
+ * @param {Step[]} steps @param {api.Overview} limits @param {Check} check @returns {Promise<Plan>}
+ */
+export async function withoutLaterChanges(steps, limits, check) {
+  /** @type {Plan} */
+  const plan = { steps: [], skips: [] };
+  for (const batch of transactions(steps, limits)) {
+    check();
+    const changed = await api.changedAmong(batch);
+    plan.steps.push(...batch.filter(({ key }) => !changed.has(key)));
+    plan.skips.push(...[...changed].map((key) => ({ key, reason: "written again since then" })));
+  }
+  return plan;
+}
+
+/** @param {Step[]} steps @param {Check} check */
+export async function endedLeases(steps, check) {
+  /** @type {Set<string | undefined>} */
+  const ended = new Set();
+  for (const lease of new Set(steps.map((step) => step.after?.lease))) {
+    check();
+    if (lease && (await api.secondsLeft(lease)) < 0) ended.add(lease);
+  }
+  return ended;
+}
+
+/**
+ * Keeps the steps that can be written, in the order of their keys.
+ * @param {Plan} plan @param {Set<string | undefined>} ended leases
+ * @param {boolean} detach whether a key of those is written without a lease @param {api.Overview} limits @returns {Plan}
+ */
+export function writable(plan, ended, detach, { maxRequestBytes }) {
+  const steps = [];
+  const skips = [...plan.skips];
+  for (const step of plan.steps.toSorted((a, b) => (a.key < b.key ? -1 : 1))) {
+    const { key, after } = step;
+    if (requestBytes(step) > maxRequestBytes) skips.push({ key, reason: "too large for --max-request-bytes" });
+    else if (!after || !ended.has(after.lease)) steps.push(step);
+    else if (detach) steps.push({ ...step, after: { ...after, lease: "" } });
+    else skips.push({ key, reason: "lease ended" });
+  }
+  return { steps: steps.filter(differs), skips };
+}
+
+/** @param {Omit<api.Change, "key">} change */
+export const differs = ({ before, after }) => before?.value !== after?.value || before?.lease !== after?.lease;
+
+/** The key is in the comparison, too. @param {Step} step */
+const requestBytes = ({ key, after }) => OPERATION_BYTES + 2 * key.length + (after?.value.length ?? 0);
+
+/** @param {Step[]} steps @param {api.Overview} limits */
+export function transactions(steps, { maxTxnOps, maxRequestBytes }) {
+  /** @type {Step[][]} */
   const batches = [];
   let freeBytes = 0;
-  for (const change of changes) {
-    const bytes = ENTRY_BYTES + 2 * change.key.length + (change.after?.value.length ?? 0);
-    if (bytes > freeBytes || batches[batches.length - 1].length === maxTxnOps) {
+  for (const step of steps) {
+    const bytes = requestBytes(step);
+    if (bytes > freeBytes || batches[batches.length - 1].length === Math.min(MAX_TXN_KEYS, maxTxnOps)) {
       batches.push([]);
-      freeBytes = maxRequestBytes;
+      freeBytes = Math.min(MAX_TXN_BYTES, maxRequestBytes);
     }
-    batches[batches.length - 1].push(change);
+    batches[batches.length - 1].push(step);
     freeBytes -= bytes;
   }
   return batches;

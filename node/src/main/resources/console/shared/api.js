@@ -5,6 +5,7 @@ import { call, write } from "./session.js";
 /** @typedef {Overview["members"][number]} Member */
 /** @typedef {ReturnType<typeof vitals>} Vitals */
 /** @typedef {ReturnType<typeof entry>} Entry */
+/** @typedef {Pick<Entry, "key" | "value" | "lease">} Content */
 /** @typedef {ReturnType<typeof tally>} Tally */
 /** @typedef {ReturnType<typeof usageReport>} Usage */
 
@@ -50,6 +51,7 @@ export async function overview() {
   return {
     user: text(json.user),
     root: Boolean(json.root),
+    readOnly: Boolean(json.read_only),
     clusterId: text(json.cluster_id),
     memberId: text(json.member_id),
     leaderId: text(json.leader),
@@ -83,6 +85,14 @@ export async function overview() {
           id,
           offsetMillis: number(millis),
         })),
+        holds: list(status.holds).map((hold) => ({
+          name: text(hold.name),
+          revision: number(hold.revision),
+          lagRevisions: number(hold.lag_revisions),
+          ageSeconds: number(hold.age_millis) / 1000,
+          broken: Boolean(hold.broken),
+        })),
+        holdsSuspended: Boolean(status.holds_suspended),
         vitals: status.vitals ? vitals(status.vitals) : undefined,
       }))
       .sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true })),
@@ -104,9 +114,14 @@ const entry = (json) => ({
   timeMillis: number(json.time_millis),
 });
 
-/** @param {string} prefix @param {{from?: string, revision?: number, limit?: number, recursive?: boolean}} options */
+/** @param {string} prefix @param {{from?: string, search?: string, revision?: number, limit?: number, recursive?: boolean}} options */
 export async function folder(prefix, options) {
-  const json = await call("console/folder", { ...options, prefix: btoa(prefix), from: btoa(options.from ?? "") });
+  const json = await call("console/folder", {
+    ...options,
+    prefix: btoa(prefix),
+    from: btoa(options.from ?? ""),
+    search: btoa(options.search ?? ""),
+  });
   return {
     entries: list(json.entries).map(entry),
     next: bytes(json.next),
@@ -114,7 +129,18 @@ export async function folder(prefix, options) {
     timeMillis: number(json.time_millis),
     prefixWritable: Boolean(json.prefix_writable),
     keyWritable: Boolean(json.key_writable),
+    partlyWritable: Boolean(json.partly_writable),
+    prefixReadable: Boolean(json.prefix_readable),
   };
+}
+
+/**
+ * Returns the keys that were written or deleted after they were seen.
+ * @param {{key: string, seenRevision: number}[]} seen
+ */
+export async function changedAmong(seen) {
+  const questions = seen.map(({ key, seenRevision }) => ({ key: btoa(key), after_revision: seenRevision }));
+  return new Set(seen.length ? list((await call("console/changed", { questions })).keys).map(bytes) : []);
 }
 
 /** @param {string} key @param {number} revision 0 for the current one */
@@ -162,15 +188,18 @@ const usageReport = (json) => ({
   })),
 });
 
-/** @param {string} prefix @param {number} recentSeconds @param {(partial: Usage) => void} progress */
-export async function usage(prefix, recentSeconds, progress) {
-  let json = await call("console/usage", { prefix: btoa(prefix), recent_seconds: recentSeconds });
+/** @param {string} prefix @param {{recentSeconds?: number, descend?: boolean}} options @param {(partial: Usage) => void} progress */
+export async function usage(prefix, { recentSeconds, descend }, progress) {
+  let json = await call("console/usage", { prefix: btoa(prefix), recent_seconds: recentSeconds, descend });
   while (json.next) {
     progress(usageReport(json));
-    json = await call("console/usage", { from: json.next });
+    json = await call("console/usage", { from: json.next, descend });
   }
   return usageReport(json);
 }
+
+/** @param {number} ttlSeconds */
+export const grantLease = async (ttlSeconds) => text((await call("lease/grant", { TTL: ttlSeconds })).ID);
 
 /**
  * Negative if the lease has ended.
@@ -211,7 +240,7 @@ export const permissions = async (role) =>
 /**
  * @typedef {object} Change
  * @property {string} key
- * @property {Entry} [before] what the key must still be; none if it must not exist
+ * @property {{value: string, lease: string, revision: number}} [before] what the key must still be; none if it must not exist
  * @property {{value: string, lease: string}} [after] none to delete it
  */
 

@@ -16,7 +16,7 @@ export const encode = (text) =>
  * Returns nothing if the bytes are not UTF-8.
  * @param {string} bytes
  */
-function decode(bytes) {
+export function decode(bytes) {
   try {
     return UTF8.decode(toArray(bytes));
   } catch {
@@ -37,12 +37,12 @@ const digits = (byte) => byte.charCodeAt(0).toString(16).padStart(2, "0");
 const byteOf = (pair) => String.fromCharCode(parseInt(pair, 16));
 
 /**
- * Shows a key on one line, with \xff for what is not readable. parseKey gives the same bytes back.
+ * Shows a key on one line, with \xff for what is not readable, such as a space at an end. parseKey gives the same bytes back.
  * @param {string} key
  */
 export const showKey = (key) =>
   key.replace(
-    /\\(?=x[\da-fA-F]{2})|[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}|[^ -~]/g,
+    /\\(?=x[\da-fA-F]{2})|[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}|[^ -~]|^ | $/g,
     (bytes) => {
       const text = bytes.length > 1 && decode(bytes);
       return text && !UNSEEN.test(text) ? text : Array.from(bytes, (byte) => `\\x${digits(byte)}`).join("");

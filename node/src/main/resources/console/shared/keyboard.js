@@ -1,10 +1,10 @@
 import { html } from "./preact.js";
-import { Dialog } from "./widgets.js";
+import { Dialog, caretToEnd } from "./widgets.js";
 
 const SHORTCUTS = [
   ["1 … 5", "Open a view"],
   ["j k", "Go to the next or the previous row"],
-  ["/", "Type a prefix"],
+  ["/", "Type a prefix, or search"],
   ["u", "Go up one folder"],
   ["]", "Next page"],
   ["n", "New key"],
@@ -42,6 +42,7 @@ export function onKey(event) {
   if (target instanceof HTMLElement) {
     event.preventDefault();
     target.focus();
+    caretToEnd();
     if (!step) target.click();
   }
 }

@@ -12,6 +12,7 @@ export function currentRoute() {
     view: view || "cluster",
     prefix: bytes("prefix"),
     key: bytes("key"),
+    search: bytes("search"),
     from: bytes("from"),
     sort: bytes("sort"),
     since: bytes("since"),

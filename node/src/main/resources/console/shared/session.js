@@ -7,16 +7,20 @@ const UNAVAILABLE = 14;
 /** Fires "change" after a write or a login. */
 export const changes = new EventTarget();
 
+/** For errors of etcd's API whose texts do not say what is wrong. @type {Record<string, string>} */
+const PLAIN_WORDS = {
+  "invalid auth management": "while authentication is on, the user root and its role root must stay",
+  "required revision is a future revision": "the cluster has not reached this revision yet",
+  "required revision has been compacted": "the history no longer has this revision, because it was compacted",
+};
+
 export class CallError extends Error {
   /** @param {number} code that of gRPC @param {string} text */
   constructor(code, text) {
-    super(
-      text
-        .replace(/^(etcdserver|kelvin): (mvcc: )?/, "")
-        .replace(/^./, (first) => first.toUpperCase())
-        .replace(/\.?$/, "."),
-    );
-    this.code = code;
+    const words = text.replace(/^(etcdserver|kelvin): (mvcc: )?/, "");
+    super((PLAIN_WORDS[words] ?? words).replace(/^./, (first) => first.toUpperCase()).replace(/\.?$/, "."));
+    this.unanswered = code === UNAVAILABLE;
+    this.leaseEnded = words === "requested lease not found";
     this.needsLogin = /user name is empty|invalid auth token|revision of auth store is old/.test(text);
   }
 }
@@ -55,17 +59,40 @@ async function renewToken(user) {
 export async function logIn(name, password) {
   await renewToken({ name, password });
   credentials = { name, password };
+  tabs.postMessage({ token: sessionStorage.getItem(TOKEN) });
   changes.dispatchEvent(new Event("change"));
 }
 
 /** Without a token, a proxy may have logged in. */
 export const hasToken = () => sessionStorage.getItem(TOKEN) !== null;
 
-export function logOut() {
+function endSession() {
   credentials = undefined;
   sessionStorage.removeItem(TOKEN);
   location.reload();
 }
+
+export function logOut() {
+  tabs.postMessage({ loggedOut: true });
+  endSession();
+}
+
+/** A new tab gets the token from an open one. So the token is never stored beyond the life of the tabs. */
+const tabs = new BroadcastChannel(TOKEN);
+tabs.addEventListener("message", async ({ data }) => {
+  if (!hasToken()) {
+    if (!data.token) return;
+    sessionStorage.setItem(TOKEN, data.token);
+    changes.dispatchEvent(new Event("change"));
+  } else if (data.loggedOut) {
+    endSession();
+  } else if (data.asking) {
+    // The token of a hidden tab may have ended. The call renews it.
+    const valid = await call("console/overview").catch(() => false);
+    if (valid) tabs.postMessage({ token: sessionStorage.getItem(TOKEN) });
+  }
+});
+if (!hasToken()) tabs.postMessage({ asking: true });
 
 /** @param {string} path @param {object} request */
 export async function call(path, request = {}) {
@@ -74,7 +101,7 @@ export async function call(path, request = {}) {
   } catch (error) {
     if (!(error instanceof CallError && error.needsLogin && credentials)) throw error;
     await renewToken(credentials).catch((refusal) => {
-      if (refusal.code === UNAVAILABLE) throw refusal;
+      if (refusal.unanswered) throw refusal;
       credentials = undefined;
       throw error;
     });
@@ -87,8 +114,7 @@ export async function write(path, request) {
   try {
     return await call(path, request);
   } catch (error) {
-    if (error instanceof CallError && error.code === UNAVAILABLE)
-      error.message += " The change may have been made nevertheless.";
+    if (error instanceof CallError && error.unanswered) error.message += " The change may have been made nevertheless.";
     throw error;
   } finally {
     changes.dispatchEvent(new Event("change"));

@@ -83,7 +83,10 @@ export const Facts = ({ facts }) => html`<dl class="card facts">
 
 /** @param {{head: Markup, children: Markup}} props */
 export const Table = ({ head, children }) =>
-  html`<div class="card table"><table><thead><tr>${head}</tr></thead><tbody>${children}</tbody></table></div>`;
+  html`<div class="card table" tabindex="0"><table><thead><tr>${head}</tr></thead><tbody>${children}</tbody></table></div>`;
+
+/** The head of the last column, which has buttons. */
+export const ActionsHead = () => html`<th class="actions">Actions</th>`;
 
 /** @param {{from: string, next: string, href: (from: string) => string}} props */
 export const Pager = ({ from, next, href }) =>
@@ -102,6 +105,13 @@ export const Choice = ({ options, chosen, choose }) => html`<div class="choice" 
 export const Field = ({ label, hint, ...input }) => html`
   <label class="field">${label}<input autocomplete="off" spellcheck=${false} ...${input} />${hint && html`<small>${hint}</small>`}</label>`;
 
+/** A field that gets the focus from a script has its caret before its text. */
+export function caretToEnd() {
+  const field = document.activeElement;
+  if (field instanceof HTMLInputElement && field.selectionStart !== null)
+    field.setSelectionRange(field.value.length, field.value.length);
+}
+
 /** Returns the reference for a dialog that is open as long as it exists. */
 export function useModal() {
   const dialog = useRef(/** @type {HTMLDialogElement | null} */ (null));
@@ -109,6 +119,7 @@ export function useModal() {
     const element = dialog.current;
     const opener = document.activeElement;
     element?.showModal();
+    caretToEnd();
     return () => queueMicrotask(() => opener instanceof HTMLElement && opener.focus());
   }, []);
   return dialog;
@@ -116,14 +127,15 @@ export function useModal() {
 
 /**
  * A form that closes when its action has succeeded. While it works or has unsaved text, only its buttons close it.
- * @param {{title: Markup, verb?: string, action?: (fields: Record<string, string>) => unknown, danger?: boolean, wide?: boolean, unsaved?: boolean, children: Markup}} props
+ * @param {{title: Markup, verb?: string, action?: (fields: Record<string, string>) => unknown, danger?: boolean, wide?: boolean, unsaved?: boolean, continues?: boolean, children: Markup}} props
+ * continues says that the action opens the next dialog
  */
-export function Dialog({ title, verb, action, danger, wide, unsaved, children }) {
+export function Dialog({ title, verb, action, danger, wide, unsaved, continues, children }) {
   const { open } = useApp();
   const { busy, error, submit } = useSubmit(async (fields) => {
     if (!verb) return;
     await action?.(fields);
-    open();
+    if (!continues) open();
   });
   const dialog = useModal();
   const locked = busy || unsaved;

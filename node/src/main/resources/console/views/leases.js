@@ -4,7 +4,7 @@ import { useApp, useLoad } from "../shared/hooks.js";
 import { html } from "../shared/preact.js";
 import { link } from "../shared/route.js";
 import { write } from "../shared/session.js";
-import { Bar, Dialog, Empty, KeyLink, Pager, Table, loaded } from "../shared/widgets.js";
+import { ActionsHead, Bar, Dialog, Empty, KeyLink, Pager, Table, loaded } from "../shared/widgets.js";
 
 const LISTED_KEYS = 1000;
 
@@ -20,7 +20,7 @@ export function LeasesView({ route: { from } }) {
       ({ leases, next }) => html`
       ${
         leases.length
-          ? html`<${Table} head=${html`<th>Lease</th><th>Time left</th><th class="main">Keys</th><th />`}>
+          ? html`<${Table} head=${html`<th>Lease</th><th>Time left</th><th class="main">Keys</th><${ActionsHead} />`}>
             ${leases.map(
               ({ id, ttlSeconds, leftSeconds, keys, moreKeys }) => html`<tr key=${id}>
               <td><code>${leaseId(id)}</code></td>
@@ -29,7 +29,7 @@ export function LeasesView({ route: { from } }) {
                 ${keys.length ? keys.map((key) => html`<div><${KeyLink} to=${key} /></div>`) : html`<span class="muted">none</span>`}
                 ${moreKeys && html`<button class="plain" onClick=${() => open(html`<${LeaseKeys} id=${id} />`)}>More keys…</button>`}
               </td>
-              <td><button class="plain danger" onClick=${() => open(html`<${LeaseKeys} id=${id} revoking />`)}>Revoke</button></td>
+              <td class="actions">${!overview.readOnly && html`<button class="plain danger" onClick=${() => open(html`<${LeaseKeys} id=${id} revoking />`)}>Revoke</button>`}</td>
             </tr>`,
             )}
           <//>`

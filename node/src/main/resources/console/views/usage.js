@@ -26,7 +26,7 @@ export const UsageView = ({ route }) =>
 function Report({ prefix, sort, since }) {
   const usage = useLoad(
     (/** @type {(partial: api.Usage) => void} */ progress) =>
-      api.usage(prefix, PERIOD_SECONDS.get(since) ?? 0, progress),
+      api.usage(prefix, { recentSeconds: PERIOD_SECONDS.get(since), descend: true }, progress),
     [],
   );
   const shown = usage.data?.prefix ?? prefix;
@@ -78,7 +78,7 @@ function Children({ report: { prefix, total, children }, sort, href }) {
   );
   /** @param {string} key */
   const name = (key) =>
-    key !== prefix && key.endsWith("/")
+    key !== prefix && /[/:]$/.test(key)
       ? html`<a href=${href({ prefix: key })}><${Name} of=${key} /></a>`
       : html`<${KeyLink} to=${key} />`;
   return html`<${Table} head=${html`<th>Prefix</th><th class="share">Share</th><th class="number">Keys</th>

@@ -1,15 +1,18 @@
 import * as api from "../shared/api.js";
-import { prefixRange } from "../shared/bytes.js";
+import { encode, prefixRange, showKey } from "../shared/bytes.js";
 import { number } from "../shared/format.js";
 import { useApp, useLoad } from "../shared/hooks.js";
 import { html, useState } from "../shared/preact.js";
 import { link } from "../shared/route.js";
-import { Empty, KeyLink, Name, Notice, Table, loaded } from "../shared/widgets.js";
+import { ActionsHead, Empty, KeyLink, Name, Notice, Table, loaded } from "../shared/widgets.js";
 import * as dialogs from "./user-dialogs.js";
 
 /** Each row takes a call. */
 const ROWS = 50;
 const INTERVAL_MILLIS = 10_000;
+
+/** Tells names apart that differ in what cannot be seen. @param {string} name */
+const showName = (name) => showKey(encode(name));
 
 /** @param {{dialog: () => Markup, children: Markup}} props the others are those of the button */
 function RootButton({ dialog, children, ...button }) {
@@ -31,7 +34,7 @@ export function UsersView() {
     if (!found.length)
       return html`<${Empty} title="No ${kind.toLowerCase()}s">${filter ? "No name has this text." : "A user has roles, and a role permits keys."}<//>`;
     return html`
-      <${Table} head=${html`<th class="first">${kind}</th><th class="main">${column}</th><th />`}>${found.slice(0, ROWS).map(row)}<//>
+      <${Table} head=${html`<th class="first">${kind}</th><th class="main">${column}</th><${ActionsHead} />`}>${found.slice(0, ROWS).map(row)}<//>
       ${found.length > ROWS && html`<p class="muted">The filter finds the other ${number(found.length - ROWS)}.</p>`}`;
   }
   return html`
@@ -59,11 +62,11 @@ export function UsersView() {
 function UserRow({ name, roles }) {
   const { data: own = [], error } = useLoad(() => api.rolesOf(name), [], INTERVAL_MILLIS);
   return html`<tr>
-    <td><b>${name}</b></td>
+    <td><b>${showName(name)}</b></td>
     <td><div class="row">
       ${error?.message}
       ${own.map(
-        (role) => html`<span class="badge">${role}
+        (role) => html`<span class="badge">${showName(role)}
         <${RootButton} aria-label="Take ${role} from ${name}" dialog=${() => dialogs.removal(`Take the role ${role} from ${name}?`, "user/revoke", { name, role })}>×<//>
       </span>`,
       )}
@@ -92,9 +95,9 @@ function keysOf(key, end) {
 /** @param {{role: string}} props */
 function RoleRow({ role }) {
   const { data: permissions, error } = useLoad(() => api.permissions(role), [], INTERVAL_MILLIS);
-  if (role === "root") return html`<tr><td><b>root</b></td><td>everything</td><td /></tr>`;
+  if (role === "root") return html`<tr><td><b>root</b></td><td>everything</td><td class="actions" /></tr>`;
   return html`<tr>
-    <td><b>${role}</b></td>
+    <td><b>${showName(role)}</b></td>
     <td>
       ${error?.message}
       ${permissions?.length === 0 && html`<span class="muted">none</span>`}

@@ -1,8 +1,10 @@
 package dev.kelvin.process;
 
 import dev.kelvin.checker.process.FreePorts;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -47,6 +49,12 @@ final class Browser implements AutoCloseable {
                 .usingPort(FreePorts.take())
                 .build(),
             options);
+  }
+
+  void downloadTo(Path directory) {
+    driver.executeCdpCommand(
+        "Browser.setDownloadBehavior",
+        Map.of("behavior", "allow", "downloadPath", directory.toString()));
   }
 
   /** Loads the page anew, also if only the fragment differs. */
@@ -114,7 +122,7 @@ final class Browser implements AutoCloseable {
         });
   }
 
-  private void await(String what, BooleanSupplier condition) {
+  void await(String what, BooleanSupplier condition) {
     long began = System.nanoTime();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - began > PATIENCE.toNanos()) {

@@ -8,9 +8,13 @@ import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.proto.etcdserverpb.MemberListRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.StatusRequest;
+import dev.kelvin.proto.history.HistoryGrpc;
+import dev.kelvin.proto.history.HoldRequest;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.store.Feed;
 import io.grpc.stub.AbstractStub;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.WindowType;
 
 /** The console of three nodes with users, in a real browser. */
 @Tag("slow")
@@ -67,6 +72,21 @@ class ConsoleIT {
 
   private static String read(String key) {
     return read(Feed.bytes(key)).getValue().toStringUtf8();
+  }
+
+  private static void delete(String key) {
+    asRoot(node.kv()).deleteRange(Feed.delete(key, ""));
+  }
+
+  /** The keys of a folder, without their revisions. */
+  private static List<KeyValue> contents(String folder) {
+    return asRoot(node.kv()).range(Feed.range(folder + "/", folder + "0")).getKvsList().stream()
+        .map(kv -> kv.toBuilder().clearCreateRevision().clearModRevision().clearVersion().build())
+        .toList();
+  }
+
+  private static List<String> keys(String folder) {
+    return contents(folder).stream().map(kv -> kv.getKey().toStringUtf8()).toList();
   }
 
   private static long putWithLease(String key) {
@@ -163,18 +183,169 @@ class ConsoleIT {
     browser.click("Undo");
     browser.awaitText("dialog", "This is not atomic");
     browser.awaitText("dialog", "1 key whose lease has ended");
-    put("gone/249", "theirs");
+    put("gone/100", "theirs");
+    put("gone/101", "came and went");
+    delete("gone/101");
     browser.click("Change 152 keys");
-    browser.awaitText("dialog", "23 to create, 1 to update");
-    browser.awaitText("[role=alert]", "128 of 152 keys were written");
-    assertEquals("theirs", read("gone/249"));
-    confirm("Change 24 keys");
+    browser.awaitText("[role=alert]", "150 of 152 keys were written");
+    browser.awaitTexts(".skips:has(+ [role=alert]) .name", "gone/100", "gone/101");
     assertEquals(
-        IntStream.range(100, 250).mapToObj(i -> "v" + i).toList(),
+        IntStream.range(101, 250).mapToObj(i -> i == 101 ? "theirs" : "v" + i).toList(),
         asRoot(node.kv()).range(Feed.range("gone/", "gone/f")).getKvsList().stream()
             .map(each -> each.getValue().toStringUtf8())
             .toList());
     assertEquals(living, read(Feed.bytes("gone/living")).getLease());
+  }
+
+  @Test
+  void undoTakesBackOnlyItsOwnChangeAndASmallOneIsAtomic() {
+    List.of("t/a", "t/b", "t/c", "t/d").forEach(key -> put(key, "old"));
+    open("keys?prefix=t/");
+    browser.click("Delete all");
+    confirm("Delete 4 keys");
+    put("t/new", "theirs");
+    put("t/a", "theirs");
+    browser.click("Undo");
+    browser.awaitTexts(".skips p", "t/awritten again since then");
+    put("t/d", "theirs");
+    browser.click("Change 3 keys");
+    browser.awaitText("[role=alert]", "0 of 3 keys were written");
+    assertEquals(List.of("t/a", "t/d", "t/new"), keys("t"));
+    confirm("Change 2 keys");
+    assertEquals(List.of("t/a", "t/b", "t/c", "t/d", "t/new"), keys("t"));
+    assertEquals("theirs", read("t/a"));
+
+    browser.awaitText(".toast", "Changed 2 keys");
+    browser.driver.executeScript("document.querySelector('.toast').getAnimations()[0].finish()");
+    browser.awaitTexts(".toast");
+    browser.click("Delete all");
+    confirm("Delete 5 keys");
+    browser.awaitText(".toast", "Deleted 5 keys");
+    browser.click("Leases");
+    browser.awaitText("h1", "Leases");
+    assertEquals(List.of(), browser.texts(".toast"));
+  }
+
+  @Test
+  void aKeyWithATtlIsCreatedCopiedRenamedAndFound() {
+    put("shop/config/taken", "theirs");
+    put("shop/config/taken ", "");
+    open("keys?prefix=shop/config/");
+    browser.awaitTexts(ROWS, "taken", "taken\\x20");
+    browser.click("New key");
+    browser.awaitText("dialog", "New key");
+    browser.press("timeout" + Keys.TAB + "600");
+    confirm("Save");
+    long lease = read(Feed.bytes("shop/config/timeout")).getLease();
+    browser.awaitText(".facts", "%016x".formatted(lease));
+
+    for (var verb : List.of("Copy", "Rename")) {
+      browser.click(verb);
+      browser.fill("[name=key]", "shop/config/taken" + Keys.ENTER);
+      browser.awaitText("[role=alert]", "exists already");
+      browser.fill("[name=key]", "shop/config/" + verb + "-web-0");
+      confirm(verb);
+      browser.awaitText("h1", verb + "-web-0");
+    }
+    assertEquals("theirs", read("shop/config/taken"));
+    assertEquals(lease, read(Feed.bytes("shop/config/Rename-web-0")).getLease());
+
+    browser.click("shop/");
+    browser.awaitTexts(ROWS, "config/");
+    browser.press("/web-0" + Keys.ENTER);
+    browser.awaitTexts(ROWS + " .name", "config/Rename-web-0");
+  }
+
+  @Test
+  void usageDescendsAndGroupsByColons() {
+    IntStream.range(0, 70).forEach(i -> put("use/session:" + i, ""));
+    put("use/registry/pods/a", "v".repeat(9000));
+    put("use/registry/secrets/a", "v".repeat(7000));
+    open("usage?prefix=use/");
+    browser.awaitTexts(
+        "tr:has(.bar) a", "use/registry/pods/", "use/registry/secrets/", "use/session:");
+  }
+
+  @Test
+  void theConsoleAndTheCommandLineExportTheSameFileAndImportEqualBytes() throws IOException {
+    for (var hex :
+        List.of(
+            "00ff", "0d0a225c09", "1b5b326a", "efbbbf61", "e280a8", "f09f9491", "c29b", "eda080")) {
+      var bytes = ByteString.fromHex(hex);
+      var key = Feed.bytes("out/").concat(bytes);
+      asRoot(node.kv()).put(Feed.put("", "").toBuilder().setKey(key).setValue(bytes).build());
+    }
+    put("out/", "");
+    putWithLease("out/leased");
+    var exported = contents("out");
+    long revision = read(Feed.bytes("out/leased")).getModRevision();
+    var file = dir.resolve("out-" + revision + ".jsonl");
+    browser.downloadTo(dir);
+    open("keys?prefix=out/&at=" + revision);
+    browser.click("Export");
+    confirm("Download");
+    browser.await("download", () -> file.toFile().length() > 0);
+    var kelvin = KelvinCommand.of(node);
+    var text = kelvin.ok("export", "--prefix=out/", "--at=" + revision, "--user=root:secret");
+    assertEquals(text, Files.readString(file));
+
+    asRoot(node.kv()).deleteRange(Feed.delete("out/", "out0"));
+    assertEquals(0, kelvin.pipe(text, "import", "--yes", "--user=root:secret").exit());
+    assertEquals(exported, contents("out"));
+
+    asRoot(node.kv()).deleteRange(Feed.delete("out/", "out0"));
+    put("out/later", "");
+    browser.click("Back to now");
+    browser.click("Import");
+    var damaged = Files.writeString(dir.resolve("damaged"), text.replace("leased", "leaked"));
+    browser.type("[type=file]", damaged.toString());
+    browser.awaitText("[role=alert]", "The checksum does not match");
+    var saved = Files.writeString(dir.resolve("saved"), "\uFEFF" + text.replace("\n", "\r\n"));
+    browser.type("[type=file]", saved.toString());
+    browser.type("[name=prune]", " ");
+    browser.click("Preview");
+    browser.awaitText("dialog", "10 to create, 0 to update, 1 to delete");
+    confirm("Change 11 keys");
+    assertEquals(exported, contents("out"));
+  }
+
+  /** The hold would become a problem for the tests after it. */
+  @Test
+  @Order(Integer.MAX_VALUE - 1)
+  void rootSeesABackupAndIsWarnedOfASilentOne() {
+    open("cluster");
+    browser.awaitText("main", "No continuous backup");
+    var header = asRoot(node.kv()).range(Kv.range("any")).getHeader();
+    asRoot(HistoryGrpc.newBlockingStub(node.kv().getChannel()))
+        .hold(
+            HoldRequest.newBuilder()
+                .setClusterId(header.getClusterId())
+                .setName("nightly")
+                .build());
+    put("unsaved", "");
+    browser.awaitText(".backup", "nightlyfollows" + header.getRevision() + "1 revision");
+    browser.driver.executeScript(
+        """
+        const real = fetch;
+        window.fetch = async (...request) => {
+          const response = await real(...request);
+          return new Response((await response.text()).replace(/"age_millis":"\\d+"/g, '"age_millis":"600000"'), response);
+        }""");
+    browser.awaitText(".notice", "The backup nightly was last heard of 10 min ago");
+  }
+
+  @Test
+  void aNewTabSharesTheSessionAndItsEnd() {
+    open("users");
+    var first = browser.driver.getWindowHandle();
+    browser.driver.switchTo().newWindow(WindowType.TAB);
+    browser.open("http://" + node.httpAddress() + "/ui/#/keys?at=999999");
+    browser.awaitText("[role=alert]", "The cluster has not reached this revision yet");
+    browser.click("Log out");
+    browser.awaitText(".login", "Log in as a user");
+    browser.driver.close();
+    browser.driver.switchTo().window(first);
+    browser.awaitText(".login", "Log in as a user");
   }
 
   @Test
@@ -268,6 +439,7 @@ class ConsoleIT {
     browser.click("Keys");
     for (var only : List.of("teams/", "blue/", "planlease")) {
       browser.awaitTexts(ROWS, only);
+      assertEquals(List.of(), browser.texts("main .primary"));
       browser.click(only);
     }
     browser.awaitText("main", "read-only");

@@ -1,0 +1,37 @@
+import * as api from "../shared/api.js";
+import { parseKey, showKey } from "../shared/bytes.js";
+import { useApp } from "../shared/hooks.js";
+import { html } from "../shared/preact.js";
+import { go } from "../shared/route.js";
+import { Dialog, Field, Name } from "../shared/widgets.js";
+import { reversed } from "./plan.js";
+import { undoable } from "./undo.js";
+
+/** @param {{entry: api.Entry, renames?: boolean}} props */
+export function CopyKey({ entry, renames }) {
+  const { notify } = useApp();
+  const verb = renames ? "Rename" : "Copy";
+
+  /** @param {Record<string, string>} fields */
+  async function copy(fields) {
+    const key = parseKey(fields.key);
+    if (key === entry.key) throw new Error("Give another name.");
+    // The put comes first. The lease of a key with a TTL would end with the deletion.
+    const changes = [{ key, after: entry }, ...(renames ? [{ key: entry.key, before: entry }] : [])];
+    const revision = await api.commit(changes);
+    if (!revision) {
+      throw new Error(
+        !renames || (await api.entryAt(key, 0))
+          ? "A key with this name exists already. Nothing was written."
+          : "Somebody else has changed this key. Nothing was written. Cancel to see it.",
+      );
+    }
+    notify(undoable(`${renames ? "Renamed" : "Copied"} 1 key.`, { key: entry.key }, () => reversed(changes, revision)));
+    go("keys", { key });
+  }
+
+  return html`<${Dialog} title=${html`${verb} <${Name} of=${entry.key} />`} verb=${verb} action=${copy}>
+    <${Field} label="New name" class="name" name="key" required defaultValue=${showKey(entry.key)} />
+    <p class="muted">The new key gets the value${entry.lease && " and the lease"}. The history stays with the old name.</p>
+  <//>`;
+}

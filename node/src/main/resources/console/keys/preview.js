@@ -1,0 +1,112 @@
+import { count, number } from "../shared/format.js";
+import { useApp, useLoad } from "../shared/hooks.js";
+import { html, useMemo, useState } from "../shared/preact.js";
+import { go } from "../shared/route.js";
+import { Dialog, Name, Notice, loaded } from "../shared/widgets.js";
+import { ChangeRow, actionOf } from "./diff.js";
+import { endedLeases, transactions, writable } from "./plan.js";
+import { Writer } from "./writer.js";
+
+/** @import {Check, Plan, Scope, Skip, Step} from "./plan.js" */
+
+const LISTED_KEYS = 200;
+
+/**
+ * Shows what an undo or an import would write, and writes it.
+ * @param {{title: Markup, scope: Scope, load: (check: Check) => Promise<Plan>, report: (text: string, wayBack: Step[]) => Markup}} props
+ * report makes the message after the writes
+ */
+export function Preview({ title, scope, load, report }) {
+  const { overview, notify } = useApp();
+  const [detach, setDetach] = useState(false);
+  const [writtenKeys, setWrittenKeys] = useState(0);
+  const [conflicts, setConflicts] = useState(/** @type {Skip[]} */ ([]));
+  const preview = useLoad(async (/** @type {(partial: undefined) => void} */ progress) => {
+    const check = () => progress(undefined);
+    check();
+    const plan = await load(check);
+    const ended = await endedLeases(plan.steps, check);
+    return { plan, ended, endedKeys: plan.steps.filter((step) => ended.has(step.after?.lease)).length };
+  }, []);
+  const { steps, skips, batches } = useMemo(() => {
+    const { plan = { steps: [], skips: [] }, ended = new Set() } = preview.data ?? {};
+    const { steps, skips } = writable(plan, ended, detach, overview);
+    return { steps, skips, batches: transactions(steps, overview) };
+  }, [preview.data, detach]);
+
+  async function write() {
+    const writer = new Writer();
+    const failure = await writer.write(batches, setWrittenKeys).then(
+      () => writer.conflicts.length > 0 && `${count(writer.conflicts.length, "key")} changed since the preview.`,
+      (error) => error.message,
+    );
+    if (writer.wayBack.length) notify(report(`Changed ${count(writer.writtenKeys, "key")}.`, writer.wayBack));
+    if (!failure) return go("keys", scope);
+    setWrittenKeys(0);
+    setConflicts(writer.conflicts);
+    preview.reload();
+    throw new Error(
+      `${failure} ${number(writer.writtenKeys)} of ${count(steps.length, "key")} were written. The new preview shows what still differs.`,
+    );
+  }
+
+  return html`<${Dialog} wide title=${title} danger=${steps.some((step) => step.before)}
+    verb=${steps.length > 0 && `Change ${count(steps.length, "key")}`} action=${write}>
+    ${loaded(
+      preview,
+      (data) => html`
+      <${Steps} steps=${steps} />
+      <${Skips} skips=${skips} label="Keys that are skipped" />
+      ${
+        data?.endedKeys
+          ? html`<label class="row">
+        <input type="checkbox" checked=${detach} onChange=${() => setDetach(!detach)} />
+        Also write ${count(data.endedKeys, "key")} whose lease has ended. Without a lease, a key never expires.
+      </label>`
+          : ""
+      }
+      ${
+        batches.length > 1 &&
+        html`<${Notice} level="warning" title="This is not atomic">
+        It takes ${count(batches.length, "transaction")}. Keep this page open until the end.
+      <//>`
+      }
+      ${writtenKeys > 0 && html`<progress aria-label="Written keys" value=${writtenKeys} max=${steps.length} />`}`,
+    )}
+    <${Skips} skips=${conflicts} label="Keys that were left as they are" />
+  <//>`;
+}
+
+/** @param {{steps: Step[]}} props */
+const Steps = ({ steps }) =>
+  useMemo(() => {
+    if (!steps.length) return html`<p>There is nothing to write.</p>`;
+    const totals = ["create", "update", "delete"].map(
+      (action) => `${number(steps.filter((step) => actionOf(step) === action).length)} to ${action}`,
+    );
+    // Those that replace something come first.
+    const listed = steps.toSorted((a, b) => Number(!a.before) - Number(!b.before)).slice(0, LISTED_KEYS);
+    return html`
+      <p>${totals.join(", ")}. These are new writes, and watchers see them.</p>
+      <div class="card list">
+        ${listed.map(
+          (step) => html`<${ChangeRow} key=${step.key} change=${step} expanded=${steps.length === 1}>
+          <${Name} of=${step.key} />${step.before?.lease && html`<span class="badge warning">has a live lease</span>`}
+        <//>`,
+        )}
+        ${unlisted(steps)}
+      </div>`;
+  }, [steps]);
+
+/** @param {{skips: Skip[], label: string}} props */
+const Skips = ({ skips, label }) =>
+  skips.length > 0 &&
+  html`<h2>${label}</h2>
+  <div class="card list skips" tabindex="0">
+    ${skips.slice(0, LISTED_KEYS).map(({ key, reason }) => html`<p class="row"><${Name} of=${key} /><span class="badge warning">${reason}</span></p>`)}
+    ${unlisted(skips)}
+  </div>`;
+
+/** @param {unknown[]} all */
+const unlisted = (all) =>
+  all.length > LISTED_KEYS && html`<p class="muted">and ${number(all.length - LISTED_KEYS)} more</p>`;
