@@ -11,6 +11,7 @@ import { html, render, useEffect, useLayoutEffect, useState } from "./shared/pre
 import { currentRoute, link } from "./shared/route.js";
 import { CallError, hasToken, logOut } from "./shared/session.js";
 import { Choice, Empty, Icon, Loading, Notice } from "./shared/widgets.js";
+import { ClientsView } from "./views/clients.js";
 import { LeasesView } from "./views/leases.js";
 import { Login } from "./views/login.js";
 import { UsageView } from "./views/usage.js";
@@ -28,6 +29,7 @@ const VIEWS = [
   { name: "usage", title: "Usage", View: UsageView },
   { name: "leases", title: "Leases", View: LeasesView },
   { name: "users", title: "Users", View: UsersView },
+  { name: "clients", title: "Clients", View: ClientsView },
 ];
 
 const NoView = () => html`<${Empty} title="No such page">The menu has all views.<//>`;

@@ -28,10 +28,15 @@ export function ImportDialog() {
     const { prefixReadable, prefixWritable } = await api.folder(prefix, { limit: 1 });
     if (!prefixReadable || !prefixWritable) throw new Error("You need the right to read and write the whole prefix.");
     open(
-      preview(html`Import into ${prefix ? html`<${Name} of=${prefix} />` : "all keys"}`, { prefix }, async (check) => ({
-        steps: (await stepsTo({ prefix }, entries, check)).filter((step) => step.after || fields.prune),
-        skips: [],
-      })),
+      preview(
+        html`Import into ${prefix ? html`<${Name} of=${prefix} />` : "all keys"}`,
+        { prefix },
+        async (check) => ({
+          steps: (await stepsTo({ prefix }, entries, check)).filter((step) => step.after || fields.prune),
+          skips: [],
+        }),
+        false,
+      ),
     );
   }
 

@@ -4,6 +4,7 @@ import { useApp, useLoad } from "../shared/hooks.js";
 import { html, useMemo } from "../shared/preact.js";
 import { link } from "../shared/route.js";
 import { Crumbs, Empty, Facts, loaded } from "../shared/widgets.js";
+import { Author } from "./author.js";
 import { CopyKey } from "./copy.js";
 import { DeleteKey } from "./deletion.js";
 import { ChangeRow } from "./diff.js";
@@ -65,6 +66,7 @@ export function KeyView({ route: { key, at } }) {
               Version: number(entry.version),
               Revision: entry.revision,
               Written: time(entry.timeMillis),
+              Author: html`<${Author} of=${entry.author} />`,
               Lease: entry.lease
                 ? html`<a href=${link("leases", { from: entry.lease })}>${leaseId(entry.lease)}</a>`
                 : "none",
@@ -103,6 +105,7 @@ function History({ versions, more, writable, at }) {
           ${writable && (i > 0 || at > 0) && html`<${UndoButton} scope=${{ key }} revision=${readAt(entry)}>Restore this version<//>`}
         </div>`}>
         <span class="grow">Revision ${entry.revision}</span>
+        <${Author} of=${entry.author} />
         <span class="muted">${time(entry.timeMillis)}</span>
       <//>`,
       )}

@@ -4,6 +4,7 @@ import { useApp, useLoad } from "../shared/hooks.js";
 import { html } from "../shared/preact.js";
 import { go, link } from "../shared/route.js";
 import { ActionsHead, Dialog, Field, Loading, Name, Notice, Table, loaded } from "../shared/widgets.js";
+import { Author } from "./author.js";
 import { UndoButton } from "./undo.js";
 
 /** @param {{scope: import("./plan.js").Scope, at: number, timeMillis?: number, writable?: boolean}} props the time is missing until the revision is read */
@@ -33,11 +34,12 @@ export function FolderHistory({ prefix, writable }) {
       if (!complete)
         return html`<${Loading} text="Looking for the latest changes among ${count(total.versions, "version")}…" />`;
       if (!revisions.length) return html`<p class="muted">The history has no change of these keys.</p>`;
-      return html`<${Table} head=${html`<th>Revision</th><th>Time</th><th class="main">Latest changes</th><${ActionsHead} />`}>
+      return html`<${Table} head=${html`<th>Revision</th><th>Time</th><th>Author</th><th class="main">Latest changes</th><${ActionsHead} />`}>
         ${revisions.map(
-          ({ revision, timeMillis, firstKey, puts, deletions }) => html`<tr>
+          ({ revision, timeMillis, author, firstKey, puts, deletions }) => html`<tr>
           <td><a href=${link("keys", { prefix, at: revision })}>${revision}</a></td>
           <td>${time(timeMillis)}</td>
+          <td><${Author} of=${author} /></td>
           <td><div class="row">
             ${puts > 0 && html`<span class="badge info">${count(puts, "put")}</span>`}
             ${deletions > 0 && html`<span class="badge error">${count(deletions, "deletion")}</span>`}

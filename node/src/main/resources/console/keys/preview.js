@@ -13,10 +13,10 @@ const LISTED_KEYS = 200;
 
 /**
  * Shows what an undo or an import would write, and writes it.
- * @param {{title: Markup, scope: Scope, load: (check: Check) => Promise<Plan>, report: (text: string, wayBack: Step[]) => Markup}} props
+ * @param {{undo: boolean, title: Markup, scope: Scope, load: (check: Check) => Promise<Plan>, report: (text: string, wayBack: Step[]) => Markup}} props
  * report makes the message after the writes
  */
-export function Preview({ title, scope, load, report }) {
+export function Preview({ title, scope, load, report, undo }) {
   const { overview, notify } = useApp();
   const [detach, setDetach] = useState(false);
   const [writtenKeys, setWrittenKeys] = useState(0);
@@ -35,7 +35,7 @@ export function Preview({ title, scope, load, report }) {
   }, [preview.data, detach]);
 
   async function write() {
-    const writer = new Writer();
+    const writer = new Writer(undo);
     const failure = await writer.write(batches, setWrittenKeys).then(
       () => writer.conflicts.length > 0 && `${count(writer.conflicts.length, "key")} changed since the preview.`,
       (error) => error.message,

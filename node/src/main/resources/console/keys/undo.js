@@ -10,8 +10,8 @@ import { Preview } from "./preview.js";
  * A preview whose writes can be taken back.
  * @param {Markup} title @param {Scope} scope @param {(check: Check) => Promise<Plan>} load
  */
-export const preview = (title, scope, load) =>
-  html`<${Preview} title=${title} scope=${scope} load=${load}
+export const preview = (title, scope, load, undo = true) =>
+  html`<${Preview} title=${title} scope=${scope} load=${load} undo=${undo}
     report=${(/** @type {string} */ text, /** @type {Step[]} */ wayBack) => undoable(text, scope, () => wayBack)} />`;
 
 /**

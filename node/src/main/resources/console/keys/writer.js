@@ -15,6 +15,11 @@ export class Writer {
   /** Takes back the transactions that were confirmed. @type {Step[]} */
   wayBack = [];
 
+  /** @param {boolean} undo whether the history is to show the writes as one */
+  constructor(undo) {
+    this.undo = undo;
+  }
+
   /** @param {Step[][]} batches each is one transaction @param {(writtenKeys: number) => void} progress */
   async write(batches, progress) {
     for (const batch of batches) {
@@ -28,7 +33,7 @@ export class Writer {
     let failures = 0;
     while (batch.length && !(atomic && this.conflicts.length)) {
       try {
-        const revision = (await deletedAgain(batch)).size ? 0 : await api.commit(batch);
+        const revision = (await deletedAgain(batch)).size ? 0 : await api.commit(batch, this.undo);
         if (revision) {
           this.writtenKeys += batch.length;
           this.wayBack.push(...reversed(batch, revision));

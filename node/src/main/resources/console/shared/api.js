@@ -7,6 +7,8 @@ import { call, write } from "./session.js";
 /** @typedef {ReturnType<typeof entry>} Entry */
 /** @typedef {Pick<Entry, "key" | "value" | "lease">} Content */
 /** @typedef {ReturnType<typeof tally>} Tally */
+/** @typedef {ReturnType<typeof author>} Author */
+/** @typedef {ReturnType<typeof load>} Load */
 /** @typedef {ReturnType<typeof usageReport>} Usage */
 
 /** @type {(field: Json) => number} */
@@ -17,6 +19,8 @@ const text = (field) => field ?? "";
 const bytes = (field) => atob(field ?? "");
 /** @type {(field: Json) => Json[]} */
 const list = (field) => field ?? [];
+/** Is missing if it is not known. @param {Json} json */
+const author = (json) => (json ? { user: text(json.user), cause: text(json.cause) } : undefined);
 
 /** @param {Json} json */
 const buckets = (json) =>
@@ -112,6 +116,7 @@ const entry = (json) => ({
   version: number(json.version),
   lease: text(json.lease),
   timeMillis: number(json.time_millis),
+  author: author(json.author),
 });
 
 /** @param {string} prefix @param {{from?: string, search?: string, revision?: number, limit?: number, recursive?: boolean}} options */
@@ -163,6 +168,27 @@ export const revisionAt = async (timeMillis) =>
   number((await call("history/revision", { time_millis: timeMillis })).position?.revision);
 
 /** @param {Json} json */
+const load = (json = {}) => ({
+  name: text(json.name),
+  requests: number(json.requests_per_second),
+  receivedBytes: number(json.received_bytes_per_second),
+  sentBytes: number(json.sent_bytes_per_second),
+  watches: number(json.watches),
+});
+
+/** All figures but the watches are per second. */
+export async function top() {
+  const { activity = {}, pending, missing_members } = await call("console/top");
+  return {
+    pending: Boolean(pending),
+    missingMembers: list(missing_members).map(text),
+    total: load(activity.total),
+    users: list(activity.users).map(load),
+    addresses: list(activity.addresses).map(load),
+  };
+}
+
+/** @param {Json} json */
 const tally = (json = {}) => ({
   key: bytes(json.key),
   keys: number(json.keys),
@@ -183,6 +209,7 @@ const usageReport = (json) => ({
     revision: number(each.revision),
     timeMillis: number(each.time_millis),
     firstKey: bytes(each.first_key),
+    author: author(each.author),
     puts: number(each.puts),
     deletions: number(each.deletions),
   })),
@@ -246,10 +273,11 @@ export const permissions = async (role) =>
 
 /**
  * Makes all changes or none. Returns their revision, or 0 if one of the keys is not as it was before.
- * @param {Change[]} changes
+ * @param {Change[]} changes @param {boolean} [undo] whether the history is to show them as one
  */
-export async function commit(changes) {
+export async function commit(changes, undo) {
   const json = await write("kv/txn", {
+    undo,
     compare: changes.map(({ key, before }) => ({ key: btoa(key), target: "MOD", mod_revision: before?.revision ?? 0 })),
     success: changes.map(({ key, before, after }) => {
       if (!after) return { request_delete_range: { key: btoa(key) } };

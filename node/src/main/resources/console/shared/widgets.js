@@ -12,6 +12,7 @@ const ICONS = {
   key: "M6 3h8l4 4v14H6zM9 12h6M9 16h6",
   usage: "M5 20v-7M12 20V4M19 20V9",
   leases: "M12 3a9 9 0 1 0 .01 0M12 7v5l3 2",
+  clients: "M3 12h4l3-8 4 16 3-8h4",
   users: "M12 4a4 4 0 1 0 .01 0M4 21c0-8 16-8 16 0",
 };
 

@@ -145,7 +145,7 @@ public final class Commands {
                       Export::run,
                       "Writes the keys with a prefix to a file, or to standard output.",
                       "Needs --prefix. Exit code 3 if there is no such key.")
-                  .with(PrefixRestore.PREFIX, KeyArgument.ESCAPED, AT),
+                  .with(PrefixRestore.PREFIX, KeyArgument.ESCAPED, History.AT),
               command(
                       "import",
                       "[FILE]",

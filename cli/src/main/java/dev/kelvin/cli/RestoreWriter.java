@@ -29,6 +29,9 @@ final class RestoreWriter implements Change.Sink {
   private final TransactionSizes sizes;
   private final RestorePreview preview;
   private final long previewRevision;
+
+  /** Whether the history is to show the writes as an undo. */
+  private final boolean undo;
   private final List<Change> batch = new ArrayList<>();
 
   /** The transactions with keys of this batch that got no answer. */
@@ -45,7 +48,8 @@ final class RestoreWriter implements Change.Sink {
       LaterDeletions deletions,
       int maxOperations,
       RestorePreview preview,
-      long previewRevision) {
+      long previewRevision, boolean undo) {
+    this.undo = undo;
     this.session = session;
     this.leases = leases;
     this.deletions = deletions;
@@ -115,7 +119,7 @@ final class RestoreWriter implements Change.Sink {
   }
 
   private TxnRequest transaction() {
-    var txn = TxnRequest.newBuilder().setUndo(true);
+    var txn = TxnRequest.newBuilder().setUndo(undo);
     for (var change : batch) {
       txn.addCompare(
           Compare.newBuilder()

@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 
 /** The command {@code top}. */
@@ -28,7 +28,7 @@ final class Top {
   private Top() {}
 
   static int run(Given given, Session session) throws IOException {
-    ToDoubleFunction<ClientLoad> score =
+    ToLongFunction<ClientLoad> score =
         switch (given.text("--sort-by")) {
           case "bytes" -> load -> load.getReceivedBytesPerSecond() + load.getSentBytesPerSecond();
           case "watches" -> ClientLoad::getWatches;
@@ -84,8 +84,8 @@ final class Top {
   }
 
   private static List<ClientLoad> busiest(
-      List<ClientLoad> all, ToDoubleFunction<ClientLoad> score) {
-    return all.stream().sorted(Comparator.comparingDouble(score).reversed()).limit(ROWS).toList();
+      List<ClientLoad> all, ToLongFunction<ClientLoad> score) {
+    return all.stream().sorted(Comparator.comparingLong(score).reversed()).limit(ROWS).toList();
   }
 
   private static Table table(String name, List<ClientLoad> loads) {
@@ -98,9 +98,9 @@ final class Top {
 
   private static void row(Table table, ClientLoad load, String name) {
     table.row(
-        Long.toString(up(load.getRequestsPerSecond())),
-        Bytes.size(up(load.getReceivedBytesPerSecond())),
-        Bytes.size(up(load.getSentBytesPerSecond())),
+        Long.toString(load.getRequestsPerSecond()),
+        Bytes.size(load.getReceivedBytesPerSecond()),
+        Bytes.size(load.getSentBytesPerSecond()),
         Long.toString(load.getWatches()),
         name);
   }
@@ -110,14 +110,9 @@ final class Top {
   }
 
   private static void figures(Json json, ClientLoad load) {
-    json.always("requests_per_second", up(load.getRequestsPerSecond()))
-        .always("received_bytes_per_second", up(load.getReceivedBytesPerSecond()))
-        .always("sent_bytes_per_second", up(load.getSentBytesPerSecond()))
+    json.always("requests_per_second", load.getRequestsPerSecond())
+        .always("received_bytes_per_second", load.getReceivedBytesPerSecond())
+        .always("sent_bytes_per_second", load.getSentBytesPerSecond())
         .always("watches", load.getWatches());
-  }
-
-  /** A client that does anything must not show as 0. */
-  private static long up(double rate) {
-    return (long) Math.ceil(rate);
   }
 }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 
 /** Answers {@code kelvin top}: adds up what the members have counted of their clients. */
@@ -22,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
 public final class TopRequests {
   private static final int ROWS = 30;
 
-  private static final List<ToDoubleFunction<ClientLoad>> SCORES =
+  private static final List<ToLongFunction<ClientLoad>> SCORES =
       List.of(
           ClientLoad::getRequestsPerSecond,
           load -> load.getReceivedBytesPerSecond() + load.getSentBytesPerSecond(),
@@ -85,8 +85,8 @@ public final class TopRequests {
         .flatMap(
             score ->
                 sums.values().stream()
-                    .filter(load -> score.applyAsDouble(load) > 0)
-                    .sorted(Comparator.comparingDouble(score).reversed())
+                    .filter(load -> score.applyAsLong(load) > 0)
+                    .sorted(Comparator.comparingLong(score).reversed())
                     .limit(ROWS))
         .distinct()
         .toList();

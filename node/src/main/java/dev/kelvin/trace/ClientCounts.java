@@ -123,12 +123,16 @@ public final class ClientCounts {
     private final LongAdder sentBytes = new LongAdder();
     private long watches;
 
+    private static long rate(LongAdder sum, double seconds) {
+      return (long) Math.ceil(sum.doubleValue() / seconds);
+    }
+
     ClientLoad load(String name, double seconds) {
       return ClientLoad.newBuilder()
           .setName(name)
-          .setRequestsPerSecond(requests.sum() / seconds)
-          .setReceivedBytesPerSecond(receivedBytes.sum() / seconds)
-          .setSentBytesPerSecond(sentBytes.sum() / seconds)
+          .setRequestsPerSecond(rate(requests, seconds))
+          .setReceivedBytesPerSecond(rate(receivedBytes, seconds))
+          .setSentBytesPerSecond(rate(sentBytes, seconds))
           .setWatches(watches)
           .build();
     }

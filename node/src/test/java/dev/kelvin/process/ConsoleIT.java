@@ -1,5 +1,7 @@
 package dev.kelvin.process;
 
+import java.time.Duration;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -332,6 +334,31 @@ class ConsoleIT {
           return new Response((await response.text()).replace(/"age_millis":"\\d+"/g, '"age_millis":"600000"'), response);
         }""");
     browser.awaitText(".notice", "The backup nightly was last heard of 10 min ago");
+  }
+
+  @Test
+  void authorsAndBusyClientsAreNamedAsText() {
+    var kelvin = KelvinCommand.of(node);
+    kelvin.ok("user", "add", MARKUP + ":pencil", "--user=root:secret");
+    kelvin.ok("user", "grant-role", MARKUP, "root", "--user=root:secret");
+    var other = Logins.with(Logins.token(node, MARKUP, "pencil"), node.kv());
+    put("who/key", "first");
+    other.deleteRange(Feed.delete("who/key", ""));
+    open("keys?key=who/key");
+    browser.awaitTexts("summary .author", MARKUP, "root");
+    browser.click("Revision " + (other.range(Kv.range("any")).getHeader().getRevision() - 1));
+    browser.click("Restore this version");
+    confirm("Change 1 key");
+    browser.awaitTexts("summary .author", "root undo", MARKUP, "root");
+
+    browser.click("Clients");
+    node.await(
+        "the busy user",
+        Duration.ofSeconds(30),
+        () -> {
+          IntStream.range(0, 100).forEach(_ -> other.range(Kv.range("any")));
+          return browser.texts("tbody tr:first-child .name").equals(List.of(MARKUP, "127.0.0.1"));
+        });
   }
 
   @Test

@@ -1,0 +1,62 @@
+import * as api from "../shared/api.js";
+import { encode } from "../shared/bytes.js";
+import { number, size } from "../shared/format.js";
+import { useApp, useLoad } from "../shared/hooks.js";
+import { html } from "../shared/preact.js";
+import { go } from "../shared/route.js";
+import { Bar, Choice, Empty, Facts, Loading, Name, Notice, Table, loaded } from "../shared/widgets.js";
+
+const ROWS = 30;
+
+/** @type {Record<string, (load: api.Load) => number>} */
+const SCORES = {
+  requests: (load) => load.requests,
+  bytes: (load) => load.receivedBytes + load.sentBytes,
+  watches: (load) => load.watches,
+};
+
+/** @param {{route: import("../shared/route.js").Route}} props */
+export function ClientsView({ route }) {
+  const { overview } = useApp();
+  const sort = Object.hasOwn(SCORES, route.sort) ? route.sort : "requests";
+  return html`
+    <header class="row">
+      <h1 class="grow">Clients</h1>
+      ${overview.root && html`<span class="muted">Sort by</span><${Choice} options=${Object.keys(SCORES)} chosen=${sort} choose=${(/** @type {string} */ sort) => go("clients", { sort })} />`}
+    </header>
+    ${overview.root ? html`<${Activity} score=${SCORES[sort]} />` : html`<${Empty} title="This view needs the role root">It names the users and addresses of all clients.<//>`}`;
+}
+
+/** @param {{score: (load: api.Load) => number}} props */
+const Activity = ({ score }) =>
+  loaded(useLoad(api.top, [], 1000), ({ pending, missingMembers, total, users, addresses }) =>
+    pending
+      ? html`<${Loading} text="Measuring…" />`
+      : html`
+        ${missingMembers.length > 0 && html`<${Notice} level="warning" title="The clients of ${missingMembers.join(", ")} are missing">Such a member does not answer, or has an earlier release.<//>`}
+        <${Facts} facts=${{
+          "Requests a second": number(total.requests),
+          "Received a second": size(total.receivedBytes),
+          "Sent a second": size(total.sentBytes),
+          Watches: number(total.watches),
+        }} />
+        <${Loads} title="User" loads=${users} total=${total} score=${score} />
+        <${Loads} title="Address" loads=${addresses} total=${total} score=${score} />`,
+  );
+
+/** @param {{title: string, loads: api.Load[], total: api.Load, score: (load: api.Load) => number}} props */
+const Loads = ({ title, loads, total, score }) => html`
+  <${Table} head=${html`<th class="main">${title}</th><th class="number">Requests/s</th><th class="number">Received/s</th><th class="number">Sent/s</th><th class="number">Watches</th>`}>
+    ${loads
+      .toSorted((a, b) => score(b) - score(a))
+      .slice(0, ROWS)
+      .map(
+        (load) => html`<tr key=${load.name}>
+        <td>${load.name ? html`<${Name} of=${encode(load.name)} />` : html`<span class="muted">without a name</span>`}<${Bar} part=${score(load)} whole=${score(total)} /></td>
+        <td class="number">${number(load.requests)}</td>
+        <td class="number">${size(load.receivedBytes)}</td>
+        <td class="number">${size(load.sentBytes)}</td>
+        <td class="number">${number(load.watches)}</td>
+      </tr>`,
+      )}
+  <//>`;
