@@ -53,6 +53,8 @@
     <slf4j.version>2.0.18</slf4j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
+    <!-- The build takes the schemas of Kubernetes 1.36 from it, and no classes. -->
+    <kubernetes-proto.version>27.0.0</kubernetes-proto.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <jetcd.version>0.8.5</jetcd.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
@@ -263,6 +265,23 @@
         <groupId>org.snakeyaml</groupId>
         <artifactId>snakeyaml-engine</artifactId>
         <version>${snakeyaml-engine.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kubernetes</groupId>
+        <artifactId>client-java-proto</artifactId>
+        <version>${kubernetes-proto.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.dataformat</groupId>
+        <artifactId>jackson-dataformat-cbor</artifactId>
+        <version>${jackson.version}</version>
+        <exclusions>
+          <!-- Only its parser is used. -->
+          <exclusion>
+            <groupId>com.fasterxml.jackson.core</groupId>
+            <artifactId>jackson-databind</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>at.favre.lib</groupId>

@@ -25,7 +25,11 @@ declare module "*/diff/index.es6.js" {
 }
 
 declare module "*/js-yaml/js-yaml.mjs" {
-  export function loadAll(text: string): unknown[];
+  export class Type {
+    constructor(tag: string, options: { kind: string; multi: boolean });
+  }
+  export const DEFAULT_SCHEMA: { extend(types: Type[]): object };
+  export function loadAll(text: string, options: { schema: object }): unknown[];
 }
 
 declare module "*/uplot/uPlot.esm.js" {

@@ -2,6 +2,8 @@ import { diffLines } from "../lib/diff/index.es6.js";
 import { asText, hexDump } from "../shared/bytes.js";
 import { count } from "../shared/format.js";
 import { html, useMemo, useState } from "../shared/preact.js";
+import { Choice, loaded } from "../shared/widgets.js";
+import { useObject } from "./object.js";
 import { formatOf, indentJson } from "./syntax.js";
 
 /** @import {Change} from "../shared/api.js" */
@@ -30,8 +32,8 @@ function block({ value, added, removed }) {
   return value && html`<div class=${added ? "good" : removed ? "error" : ""}>${lines.join("\n")}</div>`;
 }
 
-/** @param {{before?: string, after?: string}} props */
-export const Diff = ({ before = "", after = "" }) =>
+/** @param {{before: string, after: string}} props */
+const LineDiff = ({ before, after }) =>
   useMemo(() => {
     if (before === after) return html`<p class="muted">The value is ${before ? "the same" : "empty"}.</p>`;
     const [old, next] = comparable([before, after]);
@@ -41,6 +43,29 @@ export const Diff = ({ before = "", after = "" }) =>
     ];
     return html`<pre class="diff">${parts.map(block)}</pre>`;
   }, [before, after]);
+
+/**
+ * Joins the lines that have the same sign.
+ * @param {{text: string}} difference
+ */
+const fieldBlocks = ({ text }) =>
+  html`<pre class="diff">${text
+    .match(/(?:-.*\n)+|(?:\+.*\n)+|.+/g)
+    ?.map((lines) => html`<div class=${{ "+": "good", "-": "error" }[lines[0]]}>${lines}</div>`)}</pre>`;
+
+/** @param {{before?: string, after?: string}} props */
+export function Diff({ before = "", after = "" }) {
+  const [form, choose] = useState("Fields");
+  const object = useObject(after, before);
+  const lines = html`<${LineDiff} before=${before} after=${after} />`;
+  if (!object) return lines;
+  return html`
+    <div class="row">
+      <${Choice} options=${["Fields", "Raw"]} chosen=${form} choose=${choose} />
+      ${form === "Fields" && object.switches}
+    </div>
+    ${form === "Fields" ? loaded(object.state, fieldBlocks) : lines}`;
+}
 
 /** @param {Change} change */
 export const actionOf = ({ before, after }) => (!after ? "delete" : before ? "update" : "create");

@@ -1,10 +1,15 @@
-import { loadAll } from "../lib/js-yaml/js-yaml.mjs";
+import { DEFAULT_SCHEMA, Type, loadAll } from "../lib/js-yaml/js-yaml.mjs";
 import { asText } from "../shared/bytes.js";
 
 export const FORMATS = ["Text", "JSON", "YAML", "Hex"];
 
 /** Deeper levels get no more spaces, which would grow with the square of the length. */
 const MAX_DEPTH = 32;
+
+/** Programs define their own tags, such as !Ref. */
+const ANY_TAGS = DEFAULT_SCHEMA.extend(
+  ["scalar", "sequence", "mapping"].map((kind) => new Type("", { kind, multi: true })),
+);
 
 /**
  * Returns why a text does not have a format; empty if it has.
@@ -13,7 +18,7 @@ const MAX_DEPTH = 32;
 export function syntaxError(text, format) {
   try {
     if (format === "JSON") JSON.parse(text);
-    if (format === "YAML") loadAll(text);
+    if (format === "YAML") loadAll(text, { schema: ANY_TAGS });
     return "";
   } catch (error) {
     return `This is not ${format}: ${error instanceof Error && error.message.split("\n")[0]}.`;

@@ -1,6 +1,7 @@
 import { asText, hexDump, showKey, toArray } from "../shared/bytes.js";
 import { html, useMemo, useState } from "../shared/preact.js";
-import { Choice } from "../shared/widgets.js";
+import { Choice, loaded } from "../shared/widgets.js";
+import { useObject } from "./object.js";
 import { FORMATS, formatOf, indentJson, syntaxError, tokens } from "./syntax.js";
 
 const SHOWN_CHARACTERS = 100_000;
@@ -36,17 +37,27 @@ function download(value) {
 /** @param {{value: string}} props */
 export function Value({ value }) {
   const [chosen, choose] = useState("");
-  return useMemo(() => {
-    const format = chosen || formatOf(value);
-    const { text, remark, colored } = present(value, format);
+  const object = useObject(value);
+  const formats = object ? ["Object", ...FORMATS.filter((format) => format !== "YAML")] : FORMATS;
+  const usual = useMemo(() => formatOf(value), [value]);
+  const format = formats.includes(chosen) ? chosen : object ? "Object" : usual;
+  const decoded = format === "Object" && object;
+  const yaml = object?.state.data?.text ?? "";
+  const { remark, content } = useMemo(() => {
+    const { text, remark = "", colored } = decoded ? { text: yaml, colored: true } : present(value, format);
     const shown = text.slice(0, SHOWN_CHARACTERS);
-    return html`<section class="card value">
-      <header class="row">
-        <${Choice} options=${FORMATS} chosen=${format} choose=${choose} />
-        <span class="muted grow">${remark} ${shown !== text && "This is only the beginning."}</span>
-        <button class="plain" onClick=${() => download(value)}>Download</button>
-      </header>
-      <pre tabindex="0">${colored ? colorize(shown) : shown}</pre>
-    </section>`;
-  }, [value, chosen]);
+    return {
+      remark: shown === text ? remark : `${remark} This is only the beginning.`,
+      content: html`<pre tabindex="0">${colored ? colorize(shown) : shown}</pre>`,
+    };
+  }, [value, format, yaml]);
+  return html`<section class="card value">
+    <header class="row">
+      <${Choice} options=${formats} chosen=${format} choose=${choose} />
+      <span class="muted grow">${remark}</span>
+      ${decoded && decoded.switches}
+      <button class="plain" onClick=${() => download(value)}>Download</button>
+    </header>
+    ${decoded ? loaded(decoded.state, () => content) : content}
+  </section>`;
 }

@@ -133,9 +133,15 @@ public final class BackupCommands {
               Option.value("--listen", "HOST:PORT", "Serves /status, /metrics and /livez there."));
       case LIST -> command.with(TIMELINE);
       case HISTORY ->
-          command.with(HistoryListing.OPTIONS.toArray(Option[]::new)).with(TIMELINE, IDENTITY);
+          command
+              .with(HistoryListing.OPTIONS.toArray(Option[]::new))
+              .with(Decoding.options())
+              .with(TIMELINE, IDENTITY);
       case DIFF ->
-          command.with(History.DIFF_OPTIONS.toArray(Option[]::new)).with(TIMELINE, IDENTITY);
+          command
+              .with(History.DIFF_OPTIONS.toArray(Option[]::new))
+              .with(Decoding.options())
+              .with(TIMELINE, IDENTITY);
       case VERIFY -> command.with(TIMELINE, IDENTITY);
       case PRUNE ->
           command.with(

@@ -84,7 +84,7 @@ public final class Commands {
           Session.OPTIONS,
           List.of(
               PUT,
-              GET,
+              GET.with(Decoding.options()),
               DEL,
               command(
                       "watch",
@@ -122,14 +122,16 @@ public final class Commands {
                       HistoryListing::run,
                       "Shows the versions of a key or the changes of a prefix, the newest first.",
                       "Exit code 3 if there are none.")
-                  .with(HistoryListing.OPTIONS.toArray(Option[]::new)),
+                  .with(HistoryListing.OPTIONS.toArray(Option[]::new))
+                  .with(Decoding.options()),
               command(
                       "diff",
                       "",
                       History::diff,
                       "Shows how the keys with a prefix have changed.",
                       "Needs --prefix and --at.")
-                  .with(History.DIFF_OPTIONS.toArray(Option[]::new)),
+                  .with(History.DIFF_OPTIONS.toArray(Option[]::new))
+                  .with(Decoding.options()),
               command(
                       "undo",
                       "",

@@ -62,6 +62,7 @@ public final class History {
     var at = moment(given, "--at");
     var to = given.has("--to") ? Optional.of(moment(given, "--to")) : Optional.<Moment>empty();
     boolean values = !given.flag("--keys-only");
+    var decoding = Decoding.of(given);
     try (var source = opener.open(prefix.bytes(), Optional.of(at), to)) {
       long atRevision = source.revisionAt(at);
       long toRevision = to.map(source::revisionAt).orElseGet(source::revision);
@@ -77,7 +78,7 @@ public final class History {
           range,
           change -> {
             differs.set(true);
-            show(change, authors(change.key(), events), values, session);
+            show(change, authors(change.key(), events), values, decoding, session);
           });
       if (!differs.get()) {
         prefix.checkNoDifference(earlier, later, session);
@@ -101,7 +102,8 @@ public final class History {
     return List.copyOf(authors);
   }
 
-  private static void show(Change change, List<Author> authors, boolean values, Session session)
+  private static void show(
+      Change change, List<Author> authors, boolean values, Decoding decoding, Session session)
       throws IOException {
     boolean before = values && !change.creates();
     boolean after = values && !change.deletes();
@@ -126,6 +128,9 @@ public final class History {
             + " "
             + Keys.cell(change.key(), session)
             + (names.isEmpty() ? "" : " (by " + String.join(", ", names) + ")"));
+    if (values && decoding.printedDifference(change.before(), change.after(), session)) {
+      return;
+    }
     if (before) {
       session.println("- " + value(change.before(), session));
     }

@@ -43,6 +43,7 @@ public final class HistoryListing {
   private final KeyArgument key;
   private final String user;
   private final long limit;
+  private final Decoding decoding;
   private final Optional<Moment> since;
   private final Optional<Moment> to;
   private long afterRevision;
@@ -59,6 +60,10 @@ public final class HistoryListing {
       throw new UsageException("KEY must not be empty");
     }
     key = ofPrefix ? PrefixRestore.prefix(given) : KeyArgument.of(keys.getFirst(), given);
+    decoding = Decoding.of(given);
+    if (ofPrefix && decoding.isOn()) {
+      throw new UsageException("--prefix shows no values; to decode them, give a KEY, or use diff");
+    }
     user = Authors.wanted(given);
     limit = given.number("--limit");
     since =
@@ -195,7 +200,9 @@ public final class HistoryListing {
       return line.object("kv", json -> Json.keyValue(json, kv)).toString();
     }
     var author = Authors.text(version.getAuthor());
-    var last = ofPrefix ? Keys.cell(kv.getKey(), session) : History.value(kv, session);
+    var object = decoding.indented(kv.getValue());
+    var bare = object.isEmpty() ? kv : kv.toBuilder().clearValue().build();
+    var last = ofPrefix ? Keys.cell(kv.getKey(), session) : History.value(bare, session);
     var line =
         row.formatted(
             kv.getModRevision(),
@@ -203,6 +210,7 @@ public final class HistoryListing {
             action,
             author.isEmpty() ? "-" : author,
             last);
-    return last.isEmpty() ? line.stripTrailing() : line;
+    return (last.isEmpty() ? line.stripTrailing() : line)
+        + object.map(yaml -> "\n" + yaml).orElse("");
   }
 }

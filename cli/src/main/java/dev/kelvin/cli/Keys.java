@@ -134,11 +134,14 @@ final class Keys {
 
   static int get(Given given, Session session) throws IOException {
     var request = rangeRequest(given);
+    var decoding = Decoding.of(given);
     var response =
         session
             .client()
             .call(request.getSerializable() ? Method.LOCAL_RANGE : Method.RANGE, request);
-    if (!request.getCountOnly() || session.json()) {
+    if (decoding.isOn() && !request.getKeysOnly() && !request.getCountOnly()) {
+      decoding.print(response.getKvsList(), !given.flag("--value-only"), session);
+    } else if (!request.getCountOnly() || session.json()) {
       // etcdctl prints an empty line for a value that was not asked for.
       boolean values = !request.getKeysOnly() || session.etcdctl();
       show(response, !given.flag("--value-only"), values, session);

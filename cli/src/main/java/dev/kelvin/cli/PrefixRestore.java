@@ -125,7 +125,9 @@ public final class PrefixRestore {
     checkPermission();
     confirm(preview, howToWrite);
     try (var deletions = new LaterDeletions(session, range, revision)) {
-      var writer = new RestoreWriter(session, leases, deletions, maxOperations, preview, revision, sourceRevision != 0);
+      var writer =
+          new RestoreWriter(
+              session, leases, deletions, maxOperations, preview, revision, sourceRevision != 0);
       write(previewed, source, writer);
       writer.report();
     }

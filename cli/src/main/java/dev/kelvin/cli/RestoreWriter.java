@@ -32,6 +32,7 @@ final class RestoreWriter implements Change.Sink {
 
   /** Whether the history is to show the writes as an undo. */
   private final boolean undo;
+
   private final List<Change> batch = new ArrayList<>();
 
   /** The transactions with keys of this batch that got no answer. */
@@ -48,7 +49,8 @@ final class RestoreWriter implements Change.Sink {
       LaterDeletions deletions,
       int maxOperations,
       RestorePreview preview,
-      long previewRevision, boolean undo) {
+      long previewRevision,
+      boolean undo) {
     this.undo = undo;
     this.session = session;
     this.leases = leases;

@@ -83,8 +83,7 @@ final class Top {
     }
   }
 
-  private static List<ClientLoad> busiest(
-      List<ClientLoad> all, ToLongFunction<ClientLoad> score) {
+  private static List<ClientLoad> busiest(List<ClientLoad> all, ToLongFunction<ClientLoad> score) {
     return all.stream().sorted(Comparator.comparingLong(score).reversed()).limit(ROWS).toList();
   }
 

@@ -3,6 +3,13 @@ package dev.kelvin.e2e;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import dev.kelvin.client.Client;
+import dev.kelvin.client.Endpoint;
+import dev.kelvin.client.Method;
+import dev.kelvin.kubernetes.ObjectView;
+import dev.kelvin.proto.etcdserverpb.RangeRequest;
+import dev.kelvin.proto.mvccpb.KeyValue;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
@@ -17,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +38,8 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.Network;
 
@@ -178,6 +188,58 @@ class ApiServerIT {
         PATIENCE,
         () -> client.namespaces().withName("work").get() == null,
         gone -> gone);
+  }
+
+  @Test
+  void allThatIsStoredIsDecodedAndAgreesWithKubectl() {
+    namespace("decoded");
+    shell.run(
+        """
+        kubectl -n decoded create deployment web --image=web:1 --port=80 &&
+        kubectl -n decoded wait --for=create serviceaccount/default &&
+        kubectl -n decoded run web --image=web:1 --env=DEBUG=true &&
+        echo '{"apiVersion": "v1", "kind": "Node", "metadata": {"name": "web"},
+          "status": {"capacity": {"cpu": 2}}}' | kubectl create -f -""");
+    try (var kelvin = new Client(Endpoint.parseList(members.endpoints()), PATIENCE)) {
+      for (var kv : stored(kelvin, "/registry/", "/registry0")) {
+        var yaml = decoded(kv);
+        assertTrue(
+            yaml.contains("apiVersion: ") && !yaml.startsWith("#"),
+            kv.getKey().toStringUtf8() + ": " + yaml);
+      }
+      Map.of("pod", "pods/decoded", "deployment", "deployments/decoded", "node", "minions")
+          .forEach((kind, folder) -> awaitAgreement(kelvin, kind, "/registry/" + folder + "/web"));
+    }
+  }
+
+  /** Controllers can change the object between the two reads. */
+  private static void awaitAgreement(Client kelvin, String kind, String key) {
+    var yaml = new Load(LoadSettings.builder().build());
+    var get =
+        "kubectl -n decoded get %s web -o yaml --show-managed-fields | grep -v '^  resourceVersion:'";
+    Await.until(
+        "kubectl shows the same " + kind,
+        PATIENCE,
+        () ->
+            List.of(
+                yaml.loadFromString(shell.run(get.formatted(kind))),
+                yaml.loadFromString(decoded(stored(kelvin, key, "").getFirst()))),
+        both -> both.getFirst().equals(both.getLast()));
+  }
+
+  private static List<KeyValue> stored(Client kelvin, String key, String end) {
+    var range =
+        RangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8(key))
+            .setRangeEnd(ByteString.copyFromUtf8(end));
+    return kelvin.call(Method.RANGE, range.build()).getKvsList();
+  }
+
+  private static String decoded(KeyValue kv) {
+    return new ObjectView(true, true, 1 << 20)
+        .yaml(kv.getValue())
+        .map(ObjectView.Shown::text)
+        .orElse("");
   }
 
   @Test

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.console.ChangedRequest;
+import dev.kelvin.proto.console.DecodeRequest;
 import dev.kelvin.proto.console.FolderRequest;
 import dev.kelvin.proto.console.LeasePageRequest;
 import dev.kelvin.proto.console.OverviewRequest;
@@ -58,6 +59,7 @@ public record RequestRights(AuthState state, Principal client, LeaseKeys leases)
       case VersionsRequest versions -> state.read(client, versions.getKey(), ByteString.EMPTY);
       case EventsRequest events -> state.read(client, events.getKey(), events.getRangeEnd());
       case HistoryStatusRequest _,
+          DecodeRequest _,
           OverviewRequest _,
           FolderRequest _,
           ChangedRequest _,

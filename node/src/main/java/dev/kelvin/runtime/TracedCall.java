@@ -1,7 +1,6 @@
 package dev.kelvin.runtime;
 
 import com.google.protobuf.MessageLite;
-import dev.kelvin.error.ApiError;
 import dev.kelvin.trace.Trace;
 import dev.kelvin.transport.CallTraces;
 import dev.kelvin.transport.ClientAddresses;

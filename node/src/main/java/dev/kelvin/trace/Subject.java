@@ -1,10 +1,9 @@
 package dev.kelvin.trace;
 
-import dev.kelvin.proto.console.ChangedRequest;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.kelvin.proto.console.ChangedRequest;
 import dev.kelvin.proto.console.FolderRequest;
 import dev.kelvin.proto.console.UsageRequest;
 import dev.kelvin.proto.etcdserverpb.CompactionRequest;
@@ -109,8 +108,9 @@ final class Subject {
       case VersionsRequest versions -> add("get", versions.getKey(), one, false);
       case EventsRequest events -> add("get", events.getKey(), events.getRangeEnd(), false);
       case FolderRequest folder -> addPrefix("get", folder.getPrefix());
-      case ChangedRequest changed -> changed.getQuestionsList().forEach(question -> add("get", question.getKey(), one, false));
-case UsageRequest usage -> addPrefix("get", usage.getPrefix());
+      case ChangedRequest changed ->
+          changed.getQuestionsList().forEach(question -> add("get", question.getKey(), one, false));
+      case UsageRequest usage -> addPrefix("get", usage.getPrefix());
       case SnapshotRequest _ -> addPrefix("get", ByteString.EMPTY);
       case LeaderRequest leader -> addPrefix("get", leader.getName());
       case LockRequest lock -> addClaim(lock.getName());

@@ -1,12 +1,11 @@
 package dev.kelvin.process;
 
-import java.time.Duration;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
+import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.MemberListRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.StatusRequest;
@@ -18,6 +17,7 @@ import io.grpc.stub.AbstractStub;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -373,6 +373,51 @@ class ConsoleIT {
     browser.driver.close();
     browser.driver.switchTo().window(first);
     browser.awaitText(".login", "Log in as a user");
+  }
+
+  @Test
+  void anObjectOfKubernetesCanBeReadAlsoAfterItsDeletion() {
+    var key = "/registry/configmaps/default/web";
+    long first =
+        asRoot(node.kv())
+            .put(KubernetesValues.put(key, "ConfigMap", "true"))
+            .getHeader()
+            .getRevision();
+    asRoot(node.kv()).put(KubernetesValues.put(key, "ConfigMap", MARKUP + "\33"));
+    open("keys?key=" + key);
+    var color = "color: \"" + MARKUP + "\\e\"\n";
+    browser.awaitTexts(
+        VALUE, "apiVersion: v1\ndata:\n  " + color + "kind: ConfigMap\nmetadata:\n  name: web\n");
+    browser.click("Revision " + (first + 1));
+    browser.awaitTexts(".diff div", "- data.color: \"true\"\n", "+ data." + color);
+    browser.click("Edit");
+    browser.awaitTexts("dialog [aria-pressed=true]", "Hex");
+    confirm("Cancel");
+
+    asRoot(node.kv()).deleteRange(DeleteRangeRequest.newBuilder().setKey(Feed.bytes(key)).build());
+    browser.click("Revision " + (first + 2));
+    browser.awaitText(".diff .error", "-   " + color);
+    open("keys?key=" + key + "&at=" + first);
+    browser.awaitText(VALUE, "color: \"true\"");
+
+    asRoot(node.kv()).put(KubernetesValues.put("/registry/secrets/default/web", "Secret", "red"));
+    open("keys?key=/registry/secrets/default/web");
+    browser.awaitText(VALUE, "color: (hidden)");
+    browser.click("Show secret data");
+    browser.awaitText(VALUE, "color: cmVk");
+  }
+
+  @Test
+  void yamlCanHaveTags() {
+    put("stack", "a: !Ref b\n");
+    open("keys?key=stack");
+    browser.click("Edit");
+    browser.fill("textarea", "a: !If [b, !Sub {c: !Ref d}");
+    browser.click("Save");
+    browser.awaitText("[role=alert]", "This is not YAML");
+    browser.type("textarea", "]");
+    confirm("Save");
+    assertEquals("a: !If [b, !Sub {c: !Ref d}]", read("stack"));
   }
 
   @Test

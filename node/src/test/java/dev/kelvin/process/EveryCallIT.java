@@ -66,8 +66,7 @@ class EveryCallIT {
       rules(
           "Auth/Authenticate Auth/AuthStatus Health/Check Health/Watch",
           "Cluster/MemberList Lease/LeaseGrant Lease/LeaseTimeToLive Maintenance/Alarm Maintenance/Status History/Status History/RevisionAt"
-              + " Console/Changed"
-              + " Console/Overview Console/Folder Console/Usage Console/Leases",
+              + " Console/Changed Console/Decode Console/Overview Console/Folder Console/Usage Console/Leases",
           """
       KV/Range KV/RangeStream KV/Put KV/DeleteRange KV/Txn KV/Compact Watch/Watch
       KeyValue/Get KeyValue/Set KeyValue/Delete Lease/LeaseRevoke Lease/LeaseKeepAlive Lease/LeaseLeases

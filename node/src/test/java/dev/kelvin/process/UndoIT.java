@@ -128,6 +128,37 @@ class UndoIT {
 
   /** The document shows the revisions of a new cluster. */
   @Test
+  void objectsOfKubernetesAreDecodedOnRequest() {
+    node.kv().put(KubernetesValues.put("/registry/map", "ConfigMap", "blue"));
+    var before = state("/registry/");
+    node.kv().put(KubernetesValues.put("/registry/map", "ConfigMap", "red"));
+    node.kv().put(KubernetesValues.put("/registry/secret", "Secret", "red"));
+    kelvin(0, "put /registry/text \33[2J");
+
+    kelvin(0, "get /registry/map", "k8s\0");
+    kelvin(
+        0,
+        "get --prefix /registry/ --decode",
+        "/registry/map\napiVersion: v1\n",
+        "color: (hidden)",
+        "/registry/text\n\\x1b[2J\n");
+    kelvin(
+        0,
+        "get --prefix /registry/ --value-only --show-secrets",
+        "web\n---\napiVersion: v1\ndata:\n  color: cmVk\n");
+    kelvin(
+        0,
+        "history /registry/map --decode",
+        "create\n    apiVersion: v1\n    data:\n      color: blue\n");
+    kelvin(
+        0,
+        "diff --decode" + before,
+        "update /registry/map\n- data.color: blue\n+ data.color: red\ncreate /registry/secret\n",
+        "+   color: (hidden)\n");
+    kelvin(2, "get /registry/map --decode -w json", "leave out -w json");
+  }
+
+  @Test
   @Order(1)
   void theDocumentShowsWhatPeopleSee() throws IOException {
     var time = "  (\\S+Z|- +)  ";

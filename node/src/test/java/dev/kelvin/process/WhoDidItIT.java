@@ -21,8 +21,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
-import java.net.Socket;
 import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -191,11 +191,9 @@ class WhoDidItIT {
         """
         {"op":"login","user":"ann","password":"%s"}
         {"op":"put","key":"app/log/json","value":"%s"}
-        """.formatted(PASSWORD, VALUE);
-    assertLogged(
-        "json",
-        "app/log/json",
-        send(JSON_PORT, lines.getBytes(UTF_8), 20));
+        """
+            .formatted(PASSWORD, VALUE);
+    assertLogged("json", "app/log/json", send(JSON_PORT, lines.getBytes(UTF_8), 20));
     var set = "\1\15\0\0\0app/log/cache\14\0\0\0" + VALUE + "\0\0\0\0";
     assertLogged("cache", "app/log/cache", send(CACHE_PORT, set.getBytes(UTF_8), 1));
 
@@ -395,7 +393,9 @@ class WhoDidItIT {
   void topNamesTheBusyUserOfAnotherMemberAndCountsWatches() throws Exception {
     var kv = kv(ODD, other);
     try (var watch =
-        new Socket(InetAddress.getLoopbackAddress(), HostAndPort.fromString(other.httpAddress()).getPort())) {
+        new Socket(
+            InetAddress.getLoopbackAddress(),
+            HostAndPort.fromString(other.httpAddress()).getPort())) {
       watch
           .getOutputStream()
           .write(

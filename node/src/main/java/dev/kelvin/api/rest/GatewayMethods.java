@@ -86,6 +86,7 @@ final class GatewayMethods {
       case "history/revision" -> HistoryGrpc.getRevisionAtMethod();
       case "console/top" -> ConsoleGrpc.getTopMethod();
       case "console/overview" -> ConsoleGrpc.getOverviewMethod();
+      case "console/decode" -> ConsoleGrpc.getDecodeMethod();
       case "console/folder" -> ConsoleGrpc.getFolderMethod();
       case "console/changed" -> ConsoleGrpc.getChangedMethod();
       case "console/usage" -> ConsoleGrpc.getUsageMethod();

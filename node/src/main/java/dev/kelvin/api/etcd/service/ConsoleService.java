@@ -3,9 +3,11 @@ package dev.kelvin.api.etcd.service;
 import static dev.kelvin.api.etcd.wire.RequestParser.parse;
 
 import dev.kelvin.api.ConsoleRequests;
+import dev.kelvin.api.DecodeRequests;
 import dev.kelvin.api.TopRequests;
 import dev.kelvin.proto.console.ChangedRequest;
 import dev.kelvin.proto.console.ConsoleGrpc;
+import dev.kelvin.proto.console.DecodeRequest;
 import dev.kelvin.proto.console.FolderRequest;
 import dev.kelvin.proto.console.LeasePageRequest;
 import dev.kelvin.proto.console.OverviewRequest;
@@ -30,16 +32,25 @@ final class ConsoleService implements BindableService {
   @Override
   public ServerServiceDefinition bindService() {
     var console = new ConsoleRequests(context.node, context.requests);
+    var objects = new DecodeRequests(context.requests);
     var top = new TopRequests(context.node, context.requests);
     return context.bind(
         ConsoleGrpc.getServiceDescriptor(),
         Map.of(
-            "Top", (in, call) -> top.top(parse(TopRequest.parser(), in), call),
-"Overview", (in, call) -> console.overview(parse(OverviewRequest.parser(), in), call),
-            "Folder", (in, call) -> console.folder(parse(FolderRequest.parser(), in), call),
-            "Changed", (in, call) -> console.changed(parse(ChangedRequest.parser(), in), call),
-            "Usage", (in, call) -> console.usage(parse(UsageRequest.parser(), in), call),
-            "Leases", (in, call) -> console.leases(parse(LeasePageRequest.parser(), in), call)),
+            "Top",
+            (in, call) -> top.top(parse(TopRequest.parser(), in), call),
+            "Decode",
+            (in, call) -> objects.decode(parse(DecodeRequest.parser(), in), call),
+            "Overview",
+            (in, call) -> console.overview(parse(OverviewRequest.parser(), in), call),
+            "Folder",
+            (in, call) -> console.folder(parse(FolderRequest.parser(), in), call),
+            "Changed",
+            (in, call) -> console.changed(parse(ChangedRequest.parser(), in), call),
+            "Usage",
+            (in, call) -> console.usage(parse(UsageRequest.parser(), in), call),
+            "Leases",
+            (in, call) -> console.leases(parse(LeasePageRequest.parser(), in), call)),
         Map.of());
   }
 }
