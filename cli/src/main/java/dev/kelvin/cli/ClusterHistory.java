@@ -34,7 +34,7 @@ record ClusterHistory(Session session, Keys.Range range) implements HistorySourc
 
   @Override
   public VersionsResponse versions(VersionsRequest request) {
-    return History.page(request, session.client());
+    return session.call(HistoryMethods.VERSIONS, request, "list the versions of a key");
   }
 
   @Override

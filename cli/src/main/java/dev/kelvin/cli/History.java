@@ -1,15 +1,10 @@
 package dev.kelvin.cli;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.client.Client;
-import dev.kelvin.client.HistoryMethods;
-import dev.kelvin.client.ServerException;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
 import dev.kelvin.proto.history.Author;
-import dev.kelvin.proto.history.VersionsRequest;
-import dev.kelvin.proto.history.VersionsResponse;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import java.io.IOException;
 import java.util.LinkedHashSet;
@@ -34,21 +29,6 @@ public final class History {
           Option.flag("--keys-only", "Shows no values."));
 
   private History() {}
-
-  static VersionsResponse page(VersionsRequest request, Client client) {
-    try {
-      return client.call(HistoryMethods.VERSIONS, request);
-    } catch (ServerException e) {
-      if (e.code() == ServerException.UNIMPLEMENTED) {
-        throw new FailedException(
-            Exit.FAILURE,
-            "the release of "
-                + client.endpoint()
-                + " cannot list the versions of a key; upgrade the node");
-      }
-      throw e;
-    }
-  }
 
   static int diff(Given given, Session session) throws IOException {
     return diff(given, session, ClusterHistory.opener(session));

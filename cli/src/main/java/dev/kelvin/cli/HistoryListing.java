@@ -171,7 +171,7 @@ public final class HistoryListing {
       throw Authors.notRecorded();
     }
     var row =
-        authors ? "%1$-10s  %2$-24s  %3$-6s  %4$-12s  %5$s" : "%1$-10s  %2$-24s  %3$-6s  %5$s";
+        authors ? "%1$-10s  %2$-24s  %3$-6s  %4$-16s  %5$s" : "%1$-10s  %2$-24s  %3$-6s  %5$s";
     for (var version : versions) {
       if (!isFull()
           && version.getKv().getModRevision() > afterRevision

@@ -49,7 +49,7 @@ final class LaterDeletions implements AutoCloseable {
       return deleted.contains(key);
     }
     var request = VersionsRequest.newBuilder().setKey(key).build();
-    var page = History.page(request, session.client());
+    var page = new ClusterHistory(session, range).versions(request);
     var versions = page.getVersionsList();
     if (versions.isEmpty() && page.getCompactRevision() > revision + 1) {
       throw new FailedException(Exit.FAILURE, "the changes since the preview are compacted");

@@ -5,6 +5,7 @@ import dev.kelvin.cli.progress.ProgressLine;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.Credentials;
 import dev.kelvin.client.Endpoint;
+import dev.kelvin.client.Method;
 import dev.kelvin.client.Route;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.commandline.Given;
@@ -257,6 +258,25 @@ public final class Session implements AutoCloseable {
       client = client(endpoints, timeout);
     }
     return client;
+  }
+
+  /**
+   * Makes a call that earlier releases do not have.
+   *
+   * @param lack what such a release cannot do
+   */
+  <Q extends MessageLite, A extends MessageLite> A call(
+      Method<Q, A> method, Q request, String lack) {
+    try {
+      return client().call(method, request);
+    } catch (ServerException e) {
+      if (e.code() == ServerException.UNIMPLEMENTED) {
+        throw new FailedException(
+            Exit.FAILURE,
+            "the release of " + client().endpoint() + " cannot " + lack + "; upgrade the node");
+      }
+      throw e;
+    }
   }
 
   InputStream in() {

@@ -1,7 +1,6 @@
 package dev.kelvin.cli;
 
 import dev.kelvin.client.Method;
-import dev.kelvin.client.ServerException;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.proto.care.ClientLoad;
 import dev.kelvin.proto.console.TopRequest;
@@ -63,23 +62,12 @@ final class Top {
 
   private static TopResponse measure(Session session) {
     long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
-    try {
-      while (true) {
-        var response = session.client().call(TOP, TopRequest.getDefaultInstance());
-        if (!response.getPending() || System.nanoTime() > deadlineNanos) {
-          return response;
-        }
-        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+    while (true) {
+      var response = session.call(TOP, TopRequest.getDefaultInstance(), "count its clients");
+      if (!response.getPending() || System.nanoTime() > deadlineNanos) {
+        return response;
       }
-    } catch (ServerException e) {
-      if (e.code() == ServerException.UNIMPLEMENTED) {
-        throw new FailedException(
-            Exit.FAILURE,
-            "the release of "
-                + session.client().endpoint()
-                + " does not count its clients; upgrade the node");
-      }
-      throw e;
+      LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
     }
   }
 

@@ -2,7 +2,6 @@ package dev.kelvin.cli;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.client.Method;
-import dev.kelvin.client.ServerException;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.proto.console.Tally;
 import dev.kelvin.proto.console.UsageReport;
@@ -64,21 +63,12 @@ final class Usage {
 
   private static UsageReport count(UsageRequest.Builder request, Session session) {
     try {
-      var report = session.client().call(STEP, request.build());
+      var report = session.call(STEP, request.build(), "add up its keys");
       while (report.hasNext()) {
         session.progress(report.getTotal().getKeys() + " keys");
         report = session.client().call(STEP, request.setFrom(report.getNext()).build());
       }
       return report;
-    } catch (ServerException e) {
-      if (e.code() == ServerException.UNIMPLEMENTED) {
-        throw new FailedException(
-            Exit.FAILURE,
-            "the release of "
-                + session.client().endpoint()
-                + " cannot add up its keys; upgrade the node");
-      }
-      throw e;
     } finally {
       session.progress("");
     }
