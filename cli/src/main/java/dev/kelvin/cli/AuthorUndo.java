@@ -40,12 +40,15 @@ final class AuthorUndo implements KeySource {
     /** The last change of somebody else that followed one of the user. */
     private @Nullable TimedVersion later;
 
+    private boolean authorUnknown;
+
     Fate(ByteString key, KeyEvents events) {
       this.key = key;
       events.take(key, this::add);
     }
 
     private void add(TimedVersion change) {
+      authorUnknown |= !change.hasAuthor();
       if (change.getAuthor().getUser().equals(user)) {
         firstRevision = firstRevision == 0 ? change.getKv().getModRevision() : firstRevision;
       } else if (firstRevision != 0 || later != null) {
@@ -67,10 +70,12 @@ final class AuthorUndo implements KeySource {
   void report(Keys.Range range, long maxListed) throws IOException {
     var events = events(range);
     long kept = 0;
+    long unknown = 0;
     boolean found = false;
     for (var key = events.nextKey(); key != null; key = events.nextKey()) {
       var fate = new Fate(key, events);
       var later = fate.later;
+      unknown += fate.authorUnknown ? 1 : 0;
       found |= fate.firstRevision != 0 || later != null;
       if (later != null && ++kept <= maxListed) {
         var author = Authors.text(later.getAuthor());
@@ -84,6 +89,11 @@ final class AuthorUndo implements KeySource {
                     author.isEmpty() ? "" : " by " + author,
                     later.getKv().getModRevision()));
       }
+    }
+    if (unknown > 0) {
+      session.say(
+          "changes from before cluster format 3 have no author, and stay; this concerns "
+              + RestorePreview.keys(unknown));
     }
     var name = Bytes.readable(ByteString.copyFromUtf8(user));
     if (!found) {

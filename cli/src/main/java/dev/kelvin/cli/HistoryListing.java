@@ -75,9 +75,17 @@ public final class HistoryListing {
     if (text.matches("[1-9]\\d{0,3}d")) {
       return ago(Duration.ofDays(Long.parseLong(text.substring(0, text.length() - 1))));
     }
-    return text.matches("[\\d.]+\\p{L}+[\\d.\\p{L}]*") && !text.contains("T")
-        ? ago(Durations.positive(SINCE.name(), text))
-        : Moment.parse(SINCE.name(), text);
+    if (!text.matches("-?[\\d.]+\\p{L}+[\\d.\\p{L}]*") || text.contains("T")) {
+      return Moment.parse(SINCE.name(), text);
+    }
+    try {
+      return ago(Durations.positive(SINCE.name(), text));
+    } catch (UsageException e) {
+      throw new UsageException(
+          "--since: must be a duration as 30m, 1h or 7d, a time or a revision, got \""
+              + text
+              + "\"");
+    }
   }
 
   private static Moment ago(Duration duration) {
@@ -95,6 +103,9 @@ public final class HistoryListing {
     try (var source = opener.open(key.bytes(), since, to)) {
       afterRevision = since.map(moment -> revisionOrStart(moment, source)).orElse(0L);
       long lastRevision = to.map(source::revisionAt).orElse(Long.MAX_VALUE - 1);
+      if (lastRevision < afterRevision) {
+        throw new UsageException("--to must not be before --since");
+      }
       compactRevision = ofPrefix ? events(source, lastRevision) : versions(source, lastRevision);
     }
     if (compactRevision > afterRevision && !isFull()) {
@@ -103,6 +114,9 @@ public final class HistoryListing {
     }
     if (shown == 0) {
       key.sayIfDoubtful(session);
+      if (!user.isEmpty()) {
+        session.say("no such change is by a user of this name; --author takes no [cause]");
+      }
       return Exit.NOT_FOUND;
     }
     return Exit.OK;

@@ -66,6 +66,21 @@ class UnreadLogIT {
   }
 
   @Test
+  void aRequestLogWithoutAReaderDropsLinesAndCountsThem() throws Exception {
+    var requests = dir.resolve("requests").toString();
+    assertEquals(0, run("mkfifo", requests));
+    try (var node = new NodeProcess(dir, "n1")) {
+      node.start("--bootstrap", "--request-log=" + requests, "--request-log-writes=*").awaitReady();
+      for (int i = 0; i < 1000; i++) {
+        Kv.put(node, "k".repeat(1000), "v");
+      }
+      var metrics = node.get("/metrics").body();
+      assertTrue(
+          metrics.matches("(?s).*\nkelvin_request_log_lines_dropped_total [1-9].*"), metrics);
+    }
+  }
+
+  @Test
   void endsAllTheSameIfItCannotStart() throws Exception {
     // A file in place of the data directory.
     Files.createFile(dir.resolve("n1"));

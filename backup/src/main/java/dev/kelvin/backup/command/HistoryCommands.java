@@ -20,21 +20,32 @@ final class HistoryCommands {
     var parameters = context.given().parameters();
     return new HistoryListing(
             context.given(), parameters.subList(1, parameters.size()), context.session())
-        .run(opener(context));
+        .run(opener(context, false));
   }
 
   static int diff(Context context) throws IOException {
-    return History.diff(context.given(), context.session(), opener(context));
+    return History.diff(context.given(), context.session(), opener(context, true));
   }
 
-  private static HistorySource.Opener opener(Context context) {
+  /**
+   * @param needsBeginning whether the timeline must have the first moment, and need not be the last
+   */
+  private static HistorySource.Opener opener(Context context, boolean needsBeginning) {
     return (prefix, from, to) -> {
       var repository = context.repository();
-      var timeline =
-          new TimelineChoice(repository, context.select(repository.timelines())).choose(to);
+      var all = context.select(repository.timelines());
+      var timeline = new TimelineChoice(repository, all).choose(needsBeginning ? from : to);
       var history =
           BackupHistory.open(repository, timeline, prefix, from, to, context.session()::progress);
       context.output().note("read " + history.span() + " from timeline " + timeline.id());
+      var others = all.stream().filter(other -> !other.id().equals(timeline.id())).toList();
+      if (!others.isEmpty()) {
+        context
+            .output()
+            .note(
+                "--timeline reads the changes of other clusters: "
+                    + TimelineChoice.describe(others));
+      }
       return history;
     };
   }

@@ -99,7 +99,8 @@ final class AdminCommand {
     LOG_LEVEL(
         "[LEVEL]", "Shows or changes the log level of a node: error, warn, info, debug, trace."),
     FORMAT(
-        "[NUMBER]", "Shows the cluster format, or switches to 2. Earlier releases cannot read it."),
+        "[NUMBER]",
+        "Shows the cluster format, or switches to 2 or 3. Earlier releases cannot read it."),
     RESET_ROOT("FILE", "Gives root the password in this file. Needs --data-dir."),
     RECOVER(
         "MEMBER",

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -13,6 +14,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Appends lines to a file. A full one is renamed as etcd does it: {@code etcd.log} becomes {@code
@@ -27,7 +29,9 @@ final class LogFile extends OutputStream {
   private final LogTarget.Rotation rotation;
   private final OutputStream console;
   private final boolean echo;
-  private FileOutputStream file;
+
+  /** Null until a named pipe is opened, which waits for its reader. */
+  private @Nullable FileOutputStream file;
 
   /**
    * @param console gets the lines that the file does not take
@@ -39,7 +43,16 @@ final class LogFile extends OutputStream {
     this.rotation = rotation;
     this.console = console;
     this.echo = echo;
-    file = new FileOutputStream(path.toFile(), true);
+    if (!Files.exists(path) || !Files.readAttributes(path, BasicFileAttributes.class).isOther()) {
+      open();
+    }
+  }
+
+  private FileOutputStream open() throws IOException {
+    if (file == null) {
+      file = new FileOutputStream(path.toFile(), true);
+    }
+    return file;
   }
 
   @Override
@@ -50,10 +63,10 @@ final class LogFile extends OutputStream {
   @Override
   public void write(byte[] line, int from, int length) throws IOException {
     try {
-      if (rotation.maxBytes() > 0 && file.getChannel().size() + length > rotation.maxBytes()) {
+      if (rotation.maxBytes() > 0 && open().getChannel().size() + length > rotation.maxBytes()) {
         rotate();
       }
-      file.write(line, from, length);
+      open().write(line, from, length);
       if (!echo) {
         return;
       }
@@ -72,7 +85,7 @@ final class LogFile extends OutputStream {
     if (Files.exists(path)) {
       Files.move(path, path.resolveSibling(stem + TIME.format(now) + ending));
     }
-    var full = file;
+    var full = open();
     file = new FileOutputStream(path.toFile(), true);
     full.close();
     var rotated =
