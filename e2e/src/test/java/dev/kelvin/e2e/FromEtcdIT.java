@@ -80,9 +80,9 @@ class FromEtcdIT {
     assertEquals("1", COPY.field("clusterFormat"));
 
     var pods = COPY.pods();
-    COPY.patch("{\"clusterFormat\": 2}");
+    COPY.patch("{\"clusterFormat\": 3}");
     COPY.awaitSettled(1);
-    assertEquals("2", COPY.field("clusterFormat"));
+    assertEquals("3", COPY.field("clusterFormat"));
     assertEquals(pods, COPY.pods());
     assertRefused("no way back", () -> COPY.patch("{\"clusterFormat\": 1}"));
   }

@@ -109,7 +109,7 @@ class ReleasedDataIT {
           nodes.add(new NodeProcess(dir, member.getName(), place).start());
         }
         for (var node : nodes) {
-          holdsEverything(node.awaitReady());
+          holdsEverything(node.awaitReady(), clusterFormat);
           var listed =
               as("root", node.members()).memberList(MemberListRequest.getDefaultInstance());
           assertEquals(members.getMembersList(), listed.getMembersList());
@@ -135,17 +135,17 @@ class ReleasedDataIT {
     for (var snapshot : snapshots.split(" ")) {
       try (var node = new NodeProcess(dir, "founded-from-" + snapshot)) {
         node.start("--bootstrap", "--from-snapshot", dir.resolve(snapshot).toString());
-        holdsEverything(node.awaitReady());
+        // A file in etcd's format names no cluster format.
+        holdsEverything(node.awaitReady(), snapshot.contains("etcd") ? 3 : clusterFormat);
       }
     }
   }
 
-  private void holdsEverything(NodeProcess node) throws IOException {
+  private void holdsEverything(NodeProcess node, int format) throws IOException {
     var facts = json("facts.json").getAsJsonObject();
     long earlier = facts.get("at").getAsLong();
     long compacted = facts.get("compacted").getAsLong();
-    assertEquals(
-        clusterFormat, node.care().status(StatusRequest.getDefaultInstance()).getClusterFormat());
+    assertEquals(format, node.care().status(StatusRequest.getDefaultInstance()).getClusterFormat());
     assertEquals(expectedKeys("now.json"), keys(node, 0));
     assertEquals(expectedKeys("at.json"), keys(node, earlier));
 
