@@ -120,7 +120,7 @@ public final class Commands {
                       "history",
                       "[KEY]",
                       HistoryListing::run,
-                      "Shows the versions of a key or the changes of a prefix, the newest first.",
+                      "Shows the versions of a key, or the changes of a prefix.",
                       "Exit code 3 if there are none.")
                   .with(HistoryListing.OPTIONS.toArray(Option[]::new))
                   .with(Decoding.options()),
@@ -173,7 +173,7 @@ public final class Commands {
                       "top",
                       "",
                       Top::run,
-                      "Shows the users and addresses with the most requests, bytes and watches.",
+                      "Shows the users and addresses that are busiest now.",
                       "Measures all members for two seconds. Needs the role root.")
                   .with(
                       Option.choice(

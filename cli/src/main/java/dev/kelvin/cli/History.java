@@ -88,18 +88,14 @@ public final class History {
     boolean before = values && !change.creates();
     boolean after = values && !change.deletes();
     if (session.json()) {
-      var line =
-          new Json()
-              .always("action", change.action())
-              .bytes("key", change.key())
-              .objects("authors", authors, Authors::json);
+      var line = new Json().always("action", change.action()).bytes("key", change.key());
       if (before) {
         line.object("prev_kv", json -> Json.keyValue(json, change.before()));
       }
       if (after) {
         line.object("kv", json -> Json.keyValue(json, change.after()));
       }
-      session.println(line.toString());
+      session.println(line.objects("authors", authors, Authors::json).toString());
       return;
     }
     var names = authors.stream().map(Authors::text).filter(name -> !name.isEmpty()).toList();

@@ -207,11 +207,15 @@ public final class HistoryListing {
             ? ""
             : TIME.format(Instant.ofEpochMilli(version.getTimeMillis()));
     if (session.json()) {
-      var line = new Json().always("action", action).string("time", time);
+      var line =
+          new Json()
+              .always("action", action)
+              .string("time", time)
+              .object("kv", json -> Json.keyValue(json, kv));
       if (version.hasAuthor()) {
         line.object("author", json -> Authors.json(json, version.getAuthor()));
       }
-      return line.object("kv", json -> Json.keyValue(json, kv)).toString();
+      return line.toString();
     }
     var author = Authors.text(version.getAuthor());
     var object = decoding.indented(kv.getValue());

@@ -149,7 +149,7 @@ class UndoIT {
     kelvin(
         0,
         "history /registry/map --decode",
-        "create\n    apiVersion: v1\n    data:\n      color: blue\n");
+        "create  -\n    apiVersion: v1\n    data:\n      color: blue\n");
     kelvin(
         0,
         "diff --decode" + before,
