@@ -8,13 +8,10 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Decides which requests get a line, and writes it. docs/request-log.md has the fields. */
 public final class RequestLog {
-  /** An overloaded node must not spend its time on saying so. */
-  private static final int SLOW_LINES_PER_SECOND = 20;
 
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX", Locale.ROOT)
@@ -27,9 +24,12 @@ public final class RequestLog {
 
   private final RequestLogSettings settings;
   private final Consumer<String> lines;
-  private long secondBeginNanos = System.nanoTime();
-  private int slowLines;
-  private long omittedLines;
+
+  /** An overloaded node must not spend its time on saying so. */
+  private final LineBudget slowLines = new LineBudget();
+
+  /** Whoever reaches a port can fail at a login or a change, and must not fill a disk with that. */
+  private final LineBudget failedLines = new LineBudget();
 
   private RequestLog(RequestLogSettings settings, Consumer<String> lines) {
     this.settings = settings;
@@ -53,20 +53,23 @@ public final class RequestLog {
     return settings;
   }
 
-  /** The number of slow requests that got no line, because there were too many. */
-  public synchronized long omittedLines() {
-    return omittedLines;
+  /** The number of requests that got no line, because there were too many. */
+  public long omittedLines() {
+    return slowLines.omitted() + failedLines.omitted();
   }
 
   void add(Trace trace) {
     long nanos = System.nanoTime() - trace.beginNanos;
     var reason = trace.loginRefused ? "login" : trace.subject.reason();
     if (reason != null) {
-      lines.accept(line(reason, trace, nanos));
+      boolean nobodysFailure = (trace.error != null || !trace.answered) && trace.user().isEmpty();
+      if (!(trace.loginRefused || nobodysFailure) || failedLines.take()) {
+        lines.accept(line(reason, trace, nanos));
+      }
     } else if (!trace.stream
         && !trace.subject.waits
         && exceeds(nanos, settings.slowNanos())
-        && takeSlowLine()) {
+        && slowLines.take()) {
       lines.accept(line("slow", trace, nanos));
     }
   }
@@ -74,7 +77,7 @@ public final class RequestLog {
   /** Logs a batch that the store has applied if it was slow, and returns whether it was. */
   public boolean applied(int entries, long nanos) {
     boolean slow = exceeds(nanos, settings.slowApplyNanos());
-    if (slow && takeSlowLine()) {
+    if (slow && slowLines.take()) {
       lines.accept(
           begin("slow")
               .always("call", "apply")
@@ -87,20 +90,6 @@ public final class RequestLog {
 
   private static boolean exceeds(long nanos, long limitNanos) {
     return limitNanos > 0 && nanos > limitNanos;
-  }
-
-  private synchronized boolean takeSlowLine() {
-    long now = System.nanoTime();
-    if (now - secondBeginNanos >= TimeUnit.SECONDS.toNanos(1)) {
-      secondBeginNanos = now;
-      slowLines = 0;
-    }
-    if (slowLines == SLOW_LINES_PER_SECOND) {
-      omittedLines++;
-      return false;
-    }
-    slowLines++;
-    return true;
   }
 
   private static Json begin(String reason) {

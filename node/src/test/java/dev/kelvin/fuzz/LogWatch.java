@@ -6,6 +6,7 @@ import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
@@ -20,10 +21,16 @@ final class LogWatch {
   private static final long FREE_LINES = 300;
 
   private static final long FRAMES_A_LINE = 10_000;
+
+  /** What the request log allows for slow requests and for failures together. */
+  private static final long REQUEST_LINES_A_SECOND = 40;
+
   private static final int SHOWN = 12;
 
   private final NodeProcess node;
+  private final long beginNanos = System.nanoTime();
   private long read;
+  private long requestLines;
   private long lines;
   private String rest = "";
   private String lastLine = "";
@@ -46,6 +53,7 @@ final class LogWatch {
       var found = new ArrayList<String>();
       for (var line : text.substring(0, end).lines().toList()) {
         lines++;
+        requestLines += line.startsWith("{\"log\":\"request\"") ? 1 : 0;
         lastLine = line;
         if (DEFECT.matcher(line).find()) {
           found.add(line);
@@ -62,7 +70,11 @@ final class LogWatch {
 
   /** Whether so many frames may have led to so many lines. */
   synchronized List<String> flood(long frames) {
-    long most = FREE_LINES + frames / FRAMES_A_LINE;
+    long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beginNanos);
+    long most =
+        FREE_LINES
+            + frames / FRAMES_A_LINE
+            + Math.min(requestLines, seconds * REQUEST_LINES_A_SECOND);
     return lines <= most
         ? List.of()
         : List.of(
