@@ -83,6 +83,17 @@ groups:
         At 100 % writes that add data are refused. The space is the quota (spec.node.quotaBackendBytes), or without one the volume.
         Delete keys that nobody needs, compact old revisions (spec.node.autoCompactionRetention), or raise spec.storage.size.
 
+  - alert: KelvinTenantNearlyFull
+    expr: max by (namespace, job, tenant, resource) (kelvin_tenant_usage / kelvin_tenant_limit) > 0.85
+    for: 10m
+    labels:
+      severity: warning
+    annotations:
+      summary: "Tenant {{ $labels.tenant }} of {{ $labels.namespace }}/{{ $labels.job }} uses {{ $value | humanizePercentage }} of its {{ $labels.resource }}"
+      description: >-
+        At its limit, the tenant gets no more of them. Other tenants are not affected. Let it free some, or raise the limit in its
+        KvTenant or with "kelvin tenant set".
+
   - alert: KelvinTooManyLeases
     expr: max by (namespace, job) (kelvin_leases / kelvin_leases_limit) > 0.8
     for: 10m

@@ -14,6 +14,7 @@ import { Choice, Empty, Icon, Loading, Notice } from "./shared/widgets.js";
 import { ClientsView } from "./views/clients.js";
 import { LeasesView } from "./views/leases.js";
 import { Login } from "./views/login.js";
+import { TenantsView } from "./views/tenants.js";
 import { UsageView } from "./views/usage.js";
 import { UsersView } from "./views/users.js";
 
@@ -30,6 +31,7 @@ const VIEWS = [
   { name: "leases", title: "Leases", View: LeasesView },
   { name: "users", title: "Users", View: UsersView },
   { name: "clients", title: "Clients", View: ClientsView },
+  { name: "tenants", title: "Tenants", View: TenantsView },
 ];
 
 const NoView = () => html`<${Empty} title="No such page">The menu has all views.<//>`;

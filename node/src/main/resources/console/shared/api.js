@@ -189,6 +189,20 @@ export async function top() {
 }
 
 /** @param {Json} json */
+const tenantUsage = ({ tenant, ...used }) => ({
+  name: text(tenant.name),
+  prefix: bytes(tenant.prefix),
+  counting: Boolean(used.counting),
+  bytes: { used: number(used.bytes), limit: number(tenant.max_bytes) },
+  keys: { used: number(used.keys), limit: number(tenant.max_keys) },
+  leases: { used: number(used.leases), limit: number(tenant.max_leases) },
+  watches: { used: number(used.watches), limit: number(tenant.max_watches) },
+  maxWriteBytesPerSecond: number(tenant.max_write_bytes_per_second),
+});
+
+export const tenants = async () => list((await call("tenant/list")).tenants).map(tenantUsage);
+
+/** @param {Json} json */
 const tally = (json = {}) => ({
   key: bytes(json.key),
   keys: number(json.keys),

@@ -2,7 +2,7 @@ import { html } from "./preact.js";
 import { Dialog, caretToEnd } from "./widgets.js";
 
 const SHORTCUTS = [
-  ["1 … 6", "Open a view"],
+  ["1 … 7", "Open a view"],
   ["j k", "Go to the next or the previous row"],
   ["/", "Type a prefix, or search"],
   ["u", "Go up one folder"],

@@ -13,6 +13,7 @@ const ICONS = {
   usage: "M5 20v-7M12 20V4M19 20V9",
   leases: "M12 3a9 9 0 1 0 .01 0M12 7v5l3 2",
   clients: "M3 12h4l3-8 4 16 3-8h4",
+  tenants: "M4 4h16v16H4zM12 4v16M12 12h8",
   users: "M12 4a4 4 0 1 0 .01 0M4 21c0-8 16-8 16 0",
 };
 

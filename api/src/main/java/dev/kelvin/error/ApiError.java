@@ -15,6 +15,7 @@ public record ApiError(int code, String text) {
   private static final int UNKNOWN = 2;
   private static final int INVALID_ARGUMENT = 3;
   private static final int NOT_FOUND = 5;
+  private static final int ALREADY_EXISTS = 6;
   private static final int FORBIDDEN = 7;
   private static final int RESOURCE_EXHAUSTED = 8;
   private static final int FAILED_PRECONDITION = 9;
@@ -24,6 +25,9 @@ public record ApiError(int code, String text) {
   private static final int UNAVAILABLE = 14;
   private static final int DATA_LOSS = 15;
   private static final int UNAUTHENTICATED = 16;
+
+  private static final String FULL = " is full: ";
+  private static final String TOO_FAST = " writes too fast: ";
 
   // Keys.
   public static final ApiError EMPTY_KEY =
@@ -195,6 +199,8 @@ public record ApiError(int code, String text) {
 
   public static final ApiError OLD_FORMAT =
       failedPrecondition("this needs cluster format 2; switch to it with: kelvin admin format 2");
+  public static final ApiError NO_TENANTS =
+      failedPrecondition("tenants need cluster format 3; switch to it with: kelvin admin format 3");
   public static final ApiError FORMAT_TOO_NEW =
       failedPrecondition(
           "this cluster has a format that the release of the node cannot read; start a later one");
@@ -311,6 +317,34 @@ public record ApiError(int code, String text) {
 
   public static ApiError invalidArgument(String text) {
     return new ApiError(INVALID_ARGUMENT, "kelvin: " + text);
+  }
+
+  public static ApiError tenantExists(String name) {
+    return new ApiError(ALREADY_EXISTS, "kelvin: tenant " + name + " exists already");
+  }
+
+  public static ApiError tenantNotFound(String name) {
+    return new ApiError(NOT_FOUND, "kelvin: there is no tenant " + name);
+  }
+
+  /** A request would take a tenant beyond a limit, until it gives something up. */
+  public static ApiError tenantFull(String name, String text) {
+    return new ApiError(RESOURCE_EXHAUSTED, "kelvin: tenant " + name + FULL + text);
+  }
+
+  /** A tenant has written more than its limit, and has to wait. */
+  public static ApiError tenantTooFast(String name, String text) {
+    return new ApiError(RESOURCE_EXHAUSTED, "kelvin: tenant " + name + TOO_FAST + text);
+  }
+
+  /** Whether a text is that of {@link #tenantTooFast}. */
+  public static boolean isTenantTooFast(String text) {
+    return text != null && text.startsWith("kelvin: tenant ") && text.contains(TOO_FAST);
+  }
+
+  /** Whether a text is that of {@link #tenantFull}. */
+  public static boolean isTenantFull(String text) {
+    return text != null && text.startsWith("kelvin: tenant ") && text.contains(FULL);
   }
 
   /** etcd's error for an answer that is too long to be sent. */

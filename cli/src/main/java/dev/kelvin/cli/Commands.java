@@ -297,6 +297,7 @@ public final class Commands {
                           Roles::revokePermission,
                           "Takes back a permission, which must have the same KEY and END.")
                       .with(PREFIX, FROM_KEY)),
+              TenantCommands.GROUP,
               command("backup", "", null, BackupCommands.SUMMARY),
               ofNode("server", "Runs a node."),
               ofNode("etcd", "Runs a node with etcd's flags."),

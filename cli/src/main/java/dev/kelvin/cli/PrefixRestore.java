@@ -12,6 +12,7 @@ import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.etcdserverpb.TxnResponse;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -128,7 +129,11 @@ public final class PrefixRestore {
       var writer =
           new RestoreWriter(
               session, leases, deletions, maxOperations, preview, revision, sourceRevision != 0);
-      write(previewed, source, writer);
+      write(
+          previewed,
+          source,
+          writer,
+          !preview.isAtomic() && TenantCommands.limitsSize(session, range));
       writer.report();
     }
     return Exit.OK;
@@ -190,10 +195,28 @@ public final class PrefixRestore {
     }
   }
 
-  private void write(KeySource previewed, KeySource source, RestoreWriter writer) {
+  /**
+   * @param shrinksFirst whether the changes that add data wait for all others, as a full tenant
+   *     needs it
+   */
+  private void write(
+      KeySource previewed, KeySource source, RestoreWriter writer, boolean shrinksFirst) {
+    List<Predicate<Change>> passes =
+        shrinksFirst ? List.of(change -> !change.grows(), Change::grows) : List.of(_ -> true);
     try {
-      Change.between(previewed, source, range, wanted(writer));
-      writer.flush();
+      for (var pass : passes) {
+        Change.between(
+            previewed,
+            source,
+            range,
+            wanted(
+                change -> {
+                  if (pass.test(change)) {
+                    writer.accept(change);
+                  }
+                }));
+        writer.flush();
+      }
     } catch (FailedException e) {
       throw writer.stopped(e.exit(), String.valueOf(e.getMessage()));
     } catch (NoEndpointException e) {

@@ -14,6 +14,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -91,7 +93,9 @@ final class RestoreWriter implements Change.Sink {
 
   /** Returns whether the batch is known to be written. */
   private boolean send() throws IOException {
-    deletions.catchUp(batch.getFirst().key());
+    if (batch.stream().anyMatch(Change::creates)) {
+      deletions.catchUp(batch.getFirst().key());
+    }
     if (batch.stream().anyMatch(this::isDeletedAgain)) {
       return false;
     }
@@ -107,6 +111,8 @@ final class RestoreWriter implements Change.Sink {
       boolean large = ApiError.TOO_LARGE.text().equals(e.getMessage());
       if (ApiError.LEASE_NOT_FOUND.text().equals(e.getMessage())) {
         leases.clearCache();
+      } else if (ApiError.isTenantTooFast(e.getMessage())) {
+        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
       } else if (large && batch.size() == 1) {
         tooLarge++;
         skip(batch.removeFirst(), "too large for the node's --max-request-bytes");

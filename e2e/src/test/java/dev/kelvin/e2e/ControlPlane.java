@@ -2,6 +2,7 @@ package dev.kelvin.e2e;
 
 import com.github.dockerjava.api.exception.DockerException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.KeyPairGenerator;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.testcontainers.containers.ContainerLaunchException;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
@@ -18,6 +20,7 @@ import org.testcontainers.containers.startupcheck.OneShotStartupCheckStrategy;
 import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.images.builder.Transferable;
 import org.testcontainers.utility.DockerImageName;
+import org.testcontainers.utility.MountableFile;
 
 /**
  * An API server and a controller manager of Kubernetes in containers, which keep their objects
@@ -41,6 +44,20 @@ final class ControlPlane implements AutoCloseable {
    * @param compaction how often it compacts
    */
   ControlPlane(Network network, List<String> etcdServers, Duration compaction) throws IOException {
+    this(network, etcdServers, compaction, List.of(), Map.of());
+  }
+
+  /**
+   * @param options further ones of the API server
+   * @param files what they name, by its path in the container
+   */
+  ControlPlane(
+      Network network,
+      List<String> etcdServers,
+      Duration compaction,
+      List<String> options,
+      Map<String, Path> files)
+      throws IOException {
     try {
       var key = serviceAccountKey();
       var alias = "kube-apiserver-" + UUID.randomUUID();
@@ -66,6 +83,11 @@ final class ControlPlane implements AutoCloseable {
                       .allowInsecure()
                       .withHeader("Authorization", "Bearer " + TOKEN)
                       .withStartupTimeout(Duration.ofMinutes(2)));
+      server.setCommandParts(
+          Stream.concat(Stream.of(server.getCommandParts()), options.stream())
+              .toArray(String[]::new));
+      files.forEach(
+          (path, file) -> server.withCopyToContainer(MountableFile.forHostPath(file, 0444), path));
       start(server);
       kubernetes =
           new Kubernetes(Kubernetes.file(kubeconfig(server.getHost(), server.getMappedPort(PORT))));

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -43,21 +44,34 @@ final class Members implements AutoCloseable {
 
   /** Three Kelvin nodes that have found each other. */
   static Members ofKelvin(Network network) {
+    return ofKelvin(network, "http", (_, _) -> {});
+  }
+
+  /**
+   * @param scheme that of the client port
+   * @param setup gets the name of each node and its container, before that starts
+   */
+  static Members ofKelvin(
+      Network network, String scheme, BiConsumer<String, GenericContainer<?>> setup) {
     var members = new Members("kelvin");
     members.start(
-        name ->
-            new GenericContainer<>(DockerImageName.parse(Kubernetes.image("node")))
-                .withNetwork(network)
-                .withExposedPorts(CLIENT_PORT, 2381)
-                .withCommand(
-                    "server",
-                    "--name=" + name,
-                    "--listen-client=0.0.0.0:2379",
-                    "--listen-peer=0.0.0.0:2380",
-                    "--listen-http=0.0.0.0:2381",
-                    "--advertise-client=http://%s:2379".formatted(name),
-                    "--advertise-peer=http://%s:2380".formatted(name))
-                .waitingFor(Wait.forHttp("/livez").forPort(2381)));
+        name -> {
+          var node =
+              new GenericContainer<>(DockerImageName.parse(Kubernetes.image("node")))
+                  .withNetwork(network)
+                  .withExposedPorts(CLIENT_PORT, 2381)
+                  .withCommand(
+                      "server",
+                      "--name=" + name,
+                      "--listen-client=0.0.0.0:2379",
+                      "--listen-peer=0.0.0.0:2380",
+                      "--listen-http=0.0.0.0:2381",
+                      "--advertise-client=%s://%s:2379".formatted(scheme, name),
+                      "--advertise-peer=http://%s:2380".formatted(name))
+                  .waitingFor(Wait.forHttp("/livez").forPort(2381).allowInsecure());
+          setup.accept(name, node);
+          return node;
+        });
     // Not by options: a container that is started again has the same ones.
     members.care(0, "bootstrap");
     members.care(1, "join kelvin-0:2380");
@@ -116,12 +130,18 @@ final class Members implements AutoCloseable {
 
   /** Tells a Kelvin node what to do with itself. */
   private void care(int member, String task) {
-    var command = "kelvin care " + task;
+    kelvin(member, "care " + task);
+  }
+
+  /** Runs the command line in the container of a Kelvin node, and returns its output. */
+  String kelvin(int member, String arguments) {
+    var command = "kelvin " + arguments;
     try {
       var said = containers.get(member).execInContainer(command.split(" "));
       if (said.getExitCode() != 0) {
         throw new AssertionError(command + ": " + said.getStdout() + said.getStderr());
       }
+      return said.getStdout();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {

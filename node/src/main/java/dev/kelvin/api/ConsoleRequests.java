@@ -58,7 +58,7 @@ public final class ConsoleRequests {
     read(
         request,
         exchange,
-        held -> requests.store().inPool(Effort.LONG, held, permitted(held, work)));
+        held -> requests.store(exchange).inPool(Effort.LONG, held, permitted(held, work)));
   }
 
   public void leases(LeasePageRequest request, Exchange exchange) {
@@ -69,9 +69,9 @@ public final class ConsoleRequests {
           var work =
               permitted(held, (catalog, rights) -> catalog.leases(request, rights.readable()));
           if (requests.access().rights(held.caller()).readable().equals(KeyRanges.ALL)) {
-            requests.store().inPool(Effort.LONG, held, work);
+            requests.store(exchange).inPool(Effort.LONG, held, work);
           } else {
-            requests.store().wholeInPool(held, work);
+            requests.store(exchange).wholeInPool(held, work);
           }
         });
   }
@@ -120,7 +120,7 @@ public final class ConsoleRequests {
     Runnable answer =
         () ->
             requests
-                .store()
+                .store(exchange)
                 .read(
                     exchange,
                     reader ->

@@ -46,7 +46,7 @@ public final class DecodeRequests {
         exchange,
         reserved ->
             requests
-                .store()
+                .store(exchange)
                 .inPool(
                     Effort.LONG,
                     reserved,

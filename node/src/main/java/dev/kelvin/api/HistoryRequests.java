@@ -52,7 +52,7 @@ public final class HistoryRequests {
         exchange,
         () ->
             requests
-                .store()
+                .store(exchange)
                 .read(exchange, reader -> new Outcome.Done(stamped(reader.historyStatus()))));
   }
 
@@ -98,7 +98,7 @@ public final class HistoryRequests {
         exchange,
         () ->
             requests
-                .store()
+                .store(exchange)
                 .wholeInPool(exchange, reader -> new Outcome.Done(stamped(reader.digest()))));
   }
 
@@ -125,7 +125,7 @@ public final class HistoryRequests {
                 exchange,
                 reserved ->
                     requests
-                        .store()
+                        .store(exchange)
                         .inPool(
                             Effort.SHORT,
                             reserved,

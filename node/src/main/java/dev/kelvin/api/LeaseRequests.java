@@ -123,7 +123,9 @@ public final class LeaseRequests {
             if (known.seconds() >= 0 && request.getKeys()) {
               withKeys(request.getID(), known, exchange);
             } else {
-              requests.store().read(exchange, reader -> answer(request.getID(), known, reader));
+              requests
+                  .store(exchange)
+                  .read(exchange, reader -> answer(request.getID(), known, reader));
             }
           }
 
@@ -156,7 +158,7 @@ public final class LeaseRequests {
                 exchange,
                 () ->
                     requests
-                        .store()
+                        .store(exchange)
                         .inPool(
                             Effort.SHORT,
                             exchange,
@@ -195,7 +197,7 @@ public final class LeaseRequests {
           }
           // A lease would end if the reads of others kept it from being renewed.
           requests
-              .store()
+              .store(exchange)
               .resume(
                   Effort.BRIEF,
                   exchange,
@@ -220,7 +222,7 @@ public final class LeaseRequests {
             reserveList(exchange);
           } else {
             requests
-                .store()
+                .store(exchange)
                 .wholeInPool(
                     exchange,
                     reader -> {

@@ -45,7 +45,8 @@ public final class MigrationRequests {
   }
 
   public void status(MigrationStatusRequest request, Exchange exchange) {
-    requests.linearizable(request, exchange, () -> requests.store().read(exchange, this::status));
+    requests.linearizable(
+        request, exchange, () -> requests.store(exchange).read(exchange, this::status));
   }
 
   private Outcome status(Reader reader) {

@@ -35,9 +35,16 @@ final class Proposals {
    * request again if that succeeds.
    *
    * @param cost bytes that the request takes of the space quota
+   * @param tenant that of the client; empty for none
    */
-  void submit(CommandKind kind, byte[] payload, long cost, Exchange exchange) {
-    submit(client(exchange), kind, payload, cost, exchange);
+  void submit(CommandKind kind, byte[] payload, long cost, String tenant, Exchange exchange) {
+    var member = node.member();
+    var refusal = member.isEmpty() ? null : leases.refusal(kind, member.get().reader(), tenant);
+    if (refusal == null) {
+      submit(client(exchange), kind, payload, cost, exchange);
+    } else {
+      exchange.refuse(refusal);
+    }
   }
 
   private Principal client(Exchange exchange) {
@@ -63,11 +70,7 @@ final class Proposals {
       exchange.refuse(ApiError.STOPPED);
       return;
     }
-    var refusal = leases.refusal(kind, member.get().reader());
-    if (refusal != null) {
-      exchange.refuse(refusal);
-      return;
-    }
+
     var replica = member.get().replica();
     if (!quota.takes(cost)) {
       quota.refuse(exchange, replica);

@@ -65,6 +65,7 @@ public final class RangePages {
   private final LongFunction<ResponseHeader> header;
   private final Audience audience;
   private final Caller caller;
+  private final RangeRead.Context ranges;
   private final MemoryPool pool;
   private volatile boolean closed;
 
@@ -96,8 +97,9 @@ public final class RangePages {
     this.header = header;
     this.audience = audience;
     from = request.getKey();
-    pool = requests.memory().pool(Pool.BULK);
     caller = requests.access().ofStream(audience.caller());
+    ranges = requests.shares().of(caller).ranges;
+    pool = ranges.limits().memory().pool(Pool.BULK);
   }
 
   /** Asks for the first part. */
@@ -108,7 +110,7 @@ public final class RangePages {
       return;
     }
     boolean whole = request.getSortTarget() != SortTarget.KEY || request.getCountOnly();
-    audience.limitPause(requests.ranges().limits().patience(), () -> whole || pool.hasWaiters());
+    audience.limitPause(ranges.limits().patience(), () -> whole || pool.hasWaiters());
     if (whole) {
       requests.range(request, new Part(this::last));
     } else if (request.getSerializable()) {
@@ -155,7 +157,7 @@ public final class RangePages {
     var checked = new CheckedRead(request, exchange, access, access.state());
     var refusal = access.refusal(request, caller);
     if (refusal == null) {
-      new RangeRead(requests.ranges(), part.build(), pageBytes, memory, checked).resume();
+      new RangeRead(ranges, part.build(), pageBytes, memory, checked).resume();
     } else {
       audience.end(refusal);
     }

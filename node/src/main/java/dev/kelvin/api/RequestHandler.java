@@ -20,8 +20,8 @@ import dev.kelvin.api.read.WriteResponseSizes;
 import dev.kelvin.api.read.WriteResponses;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Authenticator;
-import dev.kelvin.memory.MemoryPlan;
 import dev.kelvin.memory.Pool;
+import dev.kelvin.memory.Pools;
 import dev.kelvin.proto.etcdserverpb.AlarmRequest;
 import dev.kelvin.proto.etcdserverpb.AlarmResponse;
 import dev.kelvin.proto.etcdserverpb.AlarmType;
@@ -55,13 +55,11 @@ public final class RequestHandler {
 
   private final Node node;
   private final Limits limits;
-  private final StoreReads store;
+  private final Shares shares;
   private final Proposals proposals;
   private final SpaceQuota quota;
-  private final RangeRead.Context ranges;
-  private final WriteResponses responses;
+
   private final Access access;
-  private final RequestMemory decoded;
 
   public RequestHandler(
       Node node,
@@ -71,13 +69,11 @@ public final class RequestHandler {
       Authenticator authenticator) {
     this.node = node;
     this.limits = limits;
-    store = new StoreReads(node, pool);
+
     access = new Access(node, authenticator);
-    decoded = new RequestMemory(answers.memory().pool(Pool.REQUESTS));
+    shares = new Shares(node, access, limits, pool, answers);
     quota = new SpaceQuota(node, limits.quotaBytes(), System::nanoTime);
     proposals = new Proposals(node, access, quota, new LeaseQuota(answers.memory()));
-    ranges = new RangeRead.Context(node, pool, answers, limits.maxRequestBytes());
-    responses = new WriteResponses(store, answers);
   }
 
   /** The limits for requests of clients. */
@@ -91,16 +87,16 @@ public final class RequestHandler {
   }
 
   /** For requests that were admitted already. */
-  StoreReads store() {
-    return store;
+  StoreReads store(Exchange exchange) {
+    return shares.of(exchange).store;
   }
 
-  RangeRead.Context ranges() {
-    return ranges;
+  public Shares shares() {
+    return shares;
   }
 
-  public MemoryPlan memory() {
-    return ranges.limits().memory();
+  public Pools memory() {
+    return shares.common().memory();
   }
 
   /** Tells the trace of an exchange its request. Of the steps of a request, the first counts. */
@@ -118,7 +114,7 @@ public final class RequestHandler {
       action.run();
       return;
     }
-    var doubtful = memory().pool(Pool.REQUESTS).reserveSmall();
+    var doubtful = shares.of(exchange).memory().pool(Pool.REQUESTS).reserveSmall();
     if (!doubtful.admit(RequestMemory.size(request))) {
       exchange.refuse(ApiError.TOO_MANY_REQUESTS);
       return;
@@ -167,11 +163,14 @@ public final class RequestHandler {
    * that keeps data until then, beside the proposal, and also if the client is gone.
    */
   public void hold(int keptBytes, Exchange exchange, Consumer<Exchange> action) {
-    decoded.hold(keptBytes, exchange, action);
+    shares.of(exchange).decoded.hold(keptBytes, exchange, action);
   }
 
   public void range(RangeRequest request, Exchange exchange) {
-    read(request, exchange, checked -> RangeRead.whole(ranges, request, checked));
+    read(
+        request,
+        exchange,
+        checked -> RangeRead.whole(shares.of(exchange).ranges, request, checked));
   }
 
   /** Runs an action at a time at which the client may read the keys. */
@@ -187,8 +186,10 @@ public final class RequestHandler {
     } else if (serializable) {
       checkedRead(request, exchange, action);
     } else {
-      decoded.hold(
-          request, exchange, held -> barrier(held, () -> checkedRead(request, held, action)));
+      shares
+          .of(exchange)
+          .decoded
+          .hold(request, exchange, held -> barrier(held, () -> checkedRead(request, held, action)));
     }
   }
 
@@ -215,7 +216,10 @@ public final class RequestHandler {
     read(
         request,
         exchange,
-        checked -> new RangeRead(ranges, request, () -> maxBytes, Pool.RESPONSES, checked).start());
+        checked ->
+            new RangeRead(
+                    shares.of(exchange).ranges, request, () -> maxBytes, Pool.RESPONSES, checked)
+                .start());
   }
 
   /**
@@ -289,7 +293,11 @@ public final class RequestHandler {
       require(
           request,
           exchange,
-          () -> decoded.hold(request, exchange, held -> scan(request, answer, held)));
+          () ->
+              shares
+                  .of(exchange)
+                  .decoded
+                  .hold(request, exchange, held -> scan(request, answer, held)));
     } else {
       long cost = quota.on() ? SpaceQuota.cost(request) : 0;
       proposeReading(CommandKind.TXN, request, payload, fault, cost, exchange, answer);
@@ -299,7 +307,8 @@ public final class RequestHandler {
   private void scan(TxnRequest request, WriteResponseSizes.Answer answer, Exchange exchange) {
     Consumer<Exchange> read =
         checked ->
-            store.inPool(Effort.LONG, checked, reader -> checked.charge(reader.txn(request)));
+            store(exchange)
+                .inPool(Effort.LONG, checked, reader -> checked.charge(reader.txn(request)));
     barrier(
         exchange,
         () -> reserve(request, exchange, answer, measured -> checkedRead(request, measured, read)));
@@ -340,14 +349,17 @@ public final class RequestHandler {
     }
     long length = WriteResponseSizes.shortLength(answer, member.get().reader());
     if (length >= 0) {
-      responses.reserve(length, Effort.BRIEF, waiting, exchange, write);
+      shares.of(exchange).responses.reserve(length, Effort.BRIEF, waiting, exchange, write);
     } else {
-      responses.measure(
-          (now, most, effort) -> WriteResponseSizes.length(answer, now, most, effort),
-          Effort.BRIEF,
-          waiting,
-          exchange,
-          write);
+      shares
+          .of(exchange)
+          .responses
+          .measure(
+              (now, most, effort) -> WriteResponseSizes.length(answer, now, most, effort),
+              Effort.BRIEF,
+              waiting,
+              exchange,
+              write);
     }
   }
 
@@ -371,7 +383,9 @@ public final class RequestHandler {
   public void alarm(AlarmRequest request, byte[] payload, Exchange exchange) {
     if (request.getAction() == AlarmRequest.AlarmAction.GET) {
       linearizable(
-          request, exchange, () -> store.read(exchange, reader -> alarms(request, reader)));
+          request,
+          exchange,
+          () -> store(exchange).read(exchange, reader -> alarms(request, reader)));
     } else {
       linearizable(
           request, exchange, () -> propose(CommandKind.ALARM, request, payload, null, exchange));
@@ -404,7 +418,7 @@ public final class RequestHandler {
     if (error != null) {
       exchange.refuse(error);
     } else {
-      require(request, exchange, () -> store.wholeInPool(exchange, work));
+      require(request, exchange, () -> store(exchange).wholeInPool(exchange, work));
     }
   }
 
@@ -490,7 +504,16 @@ public final class RequestHandler {
     if (error != null) {
       exchange.refuse(error);
     } else {
-      require(request, exchange, () -> proposals.submit(kind, payload, cost, exchange));
+      var share = shares.of(exchange);
+      require(
+          request,
+          exchange,
+          () ->
+              share.write(
+                  request,
+                  payload.length,
+                  exchange,
+                  turn -> proposals.submit(kind, payload, cost, share.tenant(), turn)));
     }
   }
 
@@ -528,12 +551,19 @@ public final class RequestHandler {
 
   /** As {@link WriteResponses#measure}. */
   void reserve(ToLongFunction<Reader> length, Exchange exchange, Runnable then) {
-    responses.measure(
-        (reader, _, _) -> length.applyAsLong(reader), Effort.SHORT, 0, exchange, _ -> then.run());
+    shares
+        .of(exchange)
+        .responses
+        .measure(
+            (reader, _, _) -> length.applyAsLong(reader),
+            Effort.SHORT,
+            0,
+            exchange,
+            _ -> then.run());
   }
 
   /** As {@link WriteResponses#reserve}. A longer response needs {@link Exchange#charge}. */
   void reserve(long usualBytes, Exchange exchange, Consumer<Exchange> read) {
-    responses.reserve(usualBytes, Effort.SHORT, 0, exchange, read);
+    shares.of(exchange).responses.reserve(usualBytes, Effort.SHORT, 0, exchange, read);
   }
 }

@@ -29,6 +29,7 @@ import dev.kelvin.proto.history.EventsRequest;
 import dev.kelvin.proto.history.HistoryStatusRequest;
 import dev.kelvin.proto.history.RevisionAtRequest;
 import dev.kelvin.proto.history.VersionsRequest;
+import dev.kelvin.proto.tenant.TenantListRequest;
 import dev.kelvin.store.model.LeaseKeys;
 import java.util.List;
 
@@ -60,6 +61,7 @@ public record RequestRights(AuthState state, Principal client, LeaseKeys leases)
       case EventsRequest events -> state.read(client, events.getKey(), events.getRangeEnd());
       case HistoryStatusRequest _,
           DecodeRequest _,
+          TenantListRequest _,
           OverviewRequest _,
           FolderRequest _,
           ChangedRequest _,

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * Beyond that, it borrows from a part that all pools share. Caches get what nobody has borrowed.
  * Buffers outside the heap count as if they were in it. Thread-safe.
  */
-public final class MemoryPlan {
+public final class MemoryPlan implements Pools {
   /** Memory that can be given up at any time. */
   public interface Cache {
     long bytes();
@@ -63,6 +63,7 @@ public final class MemoryPlan {
         pool -> heapBytes / pool.heapDivisor);
   }
 
+  @Override
   public MemoryPool pool(Pool pool) {
     return Objects.requireNonNull(pools.get(pool));
   }

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jboss.logging.Logger;
 
 /** The account of one {@link Pool}. Thread-safe, and without locks. */
-public final class MemoryPool {
+public sealed class MemoryPool permits PoolShare {
   /** Enough for a request about one key, a lock or a lease. */
   private static final long SMALL_BYTES = 16 << 10;
 
@@ -19,17 +19,32 @@ public final class MemoryPool {
   private final Pool name;
   private final long ownBytes;
   private final long maxBytes;
-  private final AtomicLong takenBytes = new AtomicLong();
-  private final AtomicLong takenReserveBytes = new AtomicLong();
-  private final LongAdder refusals = new LongAdder();
+  final AtomicLong takenBytes = new AtomicLong();
+  final AtomicLong takenReserveBytes = new AtomicLong();
+  final LongAdder refusals = new LongAdder();
   private final RepeatedWarning warning = new RepeatedWarning();
-  final WaitQueue queue = new WaitQueue(this);
+  final WaitQueue queue;
 
   MemoryPool(MemoryPlan plan, Pool name, long ownBytes, long maxBytes) {
     this.plan = plan;
     this.name = name;
     this.ownBytes = ownBytes;
     this.maxBytes = maxBytes;
+    queue = new WaitQueue(this, null);
+  }
+
+  /** For a share of a pool. */
+  MemoryPool(MemoryPool whole) {
+    plan = whole.plan;
+    name = whole.name;
+    ownBytes = 0;
+    maxBytes = whole.maxBytes;
+    queue = new WaitQueue(this, whole.queue);
+  }
+
+  /** Returns a new pool for one tenant, which takes its memory from this one. */
+  public MemoryPool share() {
+    return new PoolShare(this);
   }
 
   /** Returns an empty reservation. */
@@ -113,6 +128,16 @@ public final class MemoryPool {
 
   boolean isIdle() {
     return takenBytes.get() == 0;
+  }
+
+  /** Whether it is of no use to wait for others to give memory back. */
+  boolean isHopeless() {
+    return isIdle();
+  }
+
+  /** Passes free memory on to those who wait. */
+  void serve() {
+    queue.serve();
   }
 
   boolean tryTake(long bytes) {

@@ -60,7 +60,7 @@ public final class Reservation implements AutoCloseable {
   /** Counts memory that is in use already, even if the pool is full. A negative number frees it. */
   public void add(long bytes) {
     change(bytes);
-    pool.queue.serve();
+    pool.serve();
   }
 
   public void shrink(long bytes) {
@@ -72,7 +72,7 @@ public final class Reservation implements AutoCloseable {
     synchronized (this) {
       change(bytes - heldBytes);
     }
-    pool.queue.serve();
+    pool.serve();
   }
 
   private synchronized void change(long bytes) {
@@ -129,6 +129,6 @@ public final class Reservation implements AutoCloseable {
       change(-heldBytes);
       closed = true;
     }
-    pool.queue.serve();
+    pool.serve();
   }
 }

@@ -55,8 +55,28 @@ final class WaitQueue {
 
   private final AtomicBoolean timerSet = new AtomicBoolean();
 
-  WaitQueue(MemoryPool pool) {
+  /** With those of all shares of the pool. */
+  private final AtomicLong allWaitingBytes;
+
+  private final boolean ofShare;
+
+  /**
+   * @param whole the queue of the pool of which this one is a share
+   */
+  WaitQueue(MemoryPool pool, @Nullable WaitQueue whole) {
     this.pool = pool;
+    ofShare = whole != null;
+    allWaitingBytes = whole == null ? new AtomicLong() : whole.allWaitingBytes;
+  }
+
+  /** A share counts twice, and so gets half of what the others leave. */
+  private boolean isOverfull() {
+    return allWaitingBytes.get() + (ofShare ? waitingBytes.get() : 0) > MAX_WAITING_BYTES;
+  }
+
+  private void count(long bytes) {
+    waitingBytes.addAndGet(bytes);
+    allWaitingBytes.addAndGet(bytes);
   }
 
   boolean isEmpty() {
@@ -77,10 +97,11 @@ final class WaitQueue {
     var waiter =
         new Waiter(
             reservation, bytes, requestBytes + WAITER_BYTES, gone, new AtomicReference<>(then));
-    if (waitingBytes.addAndGet(waiter.requestBytes) > MAX_WAITING_BYTES) {
+    count(waiter.requestBytes);
+    if (isOverfull()) {
       dropGone();
     }
-    if (waitingBytes.get() > MAX_WAITING_BYTES) {
+    if (isOverfull()) {
       pool.refused();
       drop(waiter);
     } else {
@@ -126,14 +147,15 @@ final class WaitQueue {
   }
 
   private void offerPool(Waiter waiter) {
-    boolean idle = pool.isIdle();
+    boolean hopeless = pool.isHopeless();
     boolean alone =
-        idle || (waiter.bytes > pool.limitBytes() && pool.usedBytes() < pool.limitBytes() / 4);
+        pool.isIdle()
+            || (waiter.bytes > pool.limitBytes() && pool.usedBytes() < pool.limitBytes() / 4);
     if (waiter.gone.getAsBoolean()) {
       drop(waiter);
     } else if (pool.tryTake(waiter.bytes) || (alone && pool.tryTakeAlone(waiter.bytes))) {
       answer(waiter, waiter.bytes, 0);
-    } else if (idle) {
+    } else if (hopeless) {
       // Leases and watches can keep the missing memory for ever.
       pool.refused();
       drop(waiter);
@@ -155,7 +177,7 @@ final class WaitQueue {
     if (then == null) {
       return;
     }
-    waitingBytes.addAndGet(-waiter.requestBytes);
+    count(-waiter.requestBytes);
     try {
       then.accept(granted);
     } catch (RejectedExecutionException stopping) {

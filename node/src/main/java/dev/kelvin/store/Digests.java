@@ -40,6 +40,12 @@ final class Digests {
         .setKeys(digests.keys())
         .setLeases(digests.leases())
         .setUsers(digests.users());
+    var tenants = source.tenants();
+    if (!tenants.isEmpty()) {
+      var hash = new LogicalHash();
+      tenants.forEach(row -> hash.add(row.getTenant().toByteArray()));
+      status.getDigestBuilder().setTenants(part(tenants.size(), hash));
+    }
     var provenance = source.get(ProvenanceRow.KEY);
     if (provenance != null) {
       status.setProvenance(ProvenanceRow.decode(provenance));

@@ -19,6 +19,7 @@ import dev.kelvin.store.model.Outcome;
 import dev.kelvin.store.model.Past;
 import dev.kelvin.store.model.RangeCursor;
 import dev.kelvin.store.snapshot.SnapshotExport;
+import dev.kelvin.store.tenant.Tenants;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -127,6 +128,12 @@ public interface Reader {
 
   /** Reads only memory. */
   int leaseCount();
+
+  /** Returns the number of leases that the users of a tenant have granted. Reads only memory. */
+  int leaseCount(String tenant);
+
+  /** Reads only memory. */
+  Tenants tenants();
 
   /** Returns the number of keys; empty while a large store counts them. Can read the disk. */
   OptionalLong keyCount();

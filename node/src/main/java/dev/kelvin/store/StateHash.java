@@ -84,6 +84,7 @@ final class StateHash {
     if (meta.users()) {
       hash.add(source.get(AuthRow.KEY));
     }
+    source.tenants().forEach(row -> hash.add(row.toByteArray()));
     return new Outcome.Done(
         HashResponse.newBuilder()
             .setHeader(Applier.header(meta.revision()))

@@ -48,6 +48,7 @@ import dev.kelvin.store.scan.RangeCount;
 import dev.kelvin.store.snapshot.Checkpoints;
 import dev.kelvin.store.snapshot.Exports;
 import dev.kelvin.store.snapshot.SnapshotExport;
+import dev.kelvin.store.tenant.Tenants;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -281,6 +282,16 @@ public final class Store implements StateMachine, Reader {
   @Override
   public int leaseCount() {
     return live.leaseCount();
+  }
+
+  @Override
+  public int leaseCount(String tenant) {
+    return live.leaseCount(tenant);
+  }
+
+  @Override
+  public Tenants tenants() {
+    return live.tenants();
   }
 
   @Override

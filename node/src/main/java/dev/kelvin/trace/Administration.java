@@ -18,7 +18,9 @@ import dev.kelvin.proto.etcdserverpb.MemberAddRequest;
 import dev.kelvin.proto.etcdserverpb.MemberPromoteRequest;
 import dev.kelvin.proto.etcdserverpb.MemberRemoveRequest;
 import dev.kelvin.proto.etcdserverpb.MemberUpdateRequest;
+import dev.kelvin.proto.tenant.TenantCommand;
 import dev.kelvin.proto.users.AuthCommand;
+import dev.kelvin.store.tenant.TenantRules;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -35,6 +37,7 @@ final class Administration {
     return Optional.ofNullable(
         switch (request) {
           case AuthCommand command -> names(command);
+          case TenantCommand command -> Map.of("tenant", TenantRules.subject(command).getName());
           case MemberAddRequest add -> urls(add.getPeerURLsList());
           case MemberRemoveRequest remove -> member(remove.getID());
           case MemberUpdateRequest update -> member(update.getID());

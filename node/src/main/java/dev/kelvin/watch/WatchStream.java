@@ -1,6 +1,7 @@
 package dev.kelvin.watch;
 
 import dev.kelvin.error.ApiError;
+import dev.kelvin.memory.Pools;
 import dev.kelvin.proto.mvccpb.Event;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -8,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /** The watches of one client stream. Their responses go to a {@link WatchSink}. Thread-safe. */
 public final class WatchStream implements AutoCloseable {
@@ -71,18 +73,61 @@ public final class WatchStream implements AutoCloseable {
   /** The size of {@link #waiting}, for event loops, which should not wait for the lock. */
   private volatile int waitingAnswers;
 
-  WatchStream(Watches watches, WatchSink sink, long number) {
+  /** Changed with the lock of {@link Watches} and {@link #counting} held. */
+  volatile WatchShare share;
+
+  WatchStream(Watches watches, WatchSink sink, long number, WatchShare share) {
+    this.share = share;
     this.watches = watches;
     this.sink = sink;
     this.number = number;
   }
 
   /**
-   * Returns whether the node has memory for one more watch. Callers whose watches have no other
-   * limit must ask before they {@link #create} one.
+   * Lets the stream and its watches count for a tenant from now on.
+   *
+   * @param tenant empty for none
+   * @param memory that of the tenant
    */
-  public boolean fits(WatchRequest request) {
-    return watches.fits(request);
+  public void countFor(String tenant, Pools memory) {
+    synchronized (watches.lock) {
+      var before = share;
+      if (closed || before.tenant.equals(tenant)) {
+        return;
+      }
+      var next = watches.enter(tenant, memory);
+      for (var watcher : watchers.values()) {
+        before.count(watcher.request, -1);
+        next.count(watcher.request, 1);
+      }
+      synchronized (counting) {
+        before.room.hold(-held);
+        before.room.holdOversized(-heldOversized);
+        next.room.hold(held);
+        next.room.holdOversized(heldOversized);
+        share = next;
+      }
+      watches.leave(before);
+    }
+  }
+
+  /**
+   * As {@link #create}, for callers whose watches have no other limit.
+   *
+   * @param limit gets the number of the tenant's watches, and returns a refusal or null
+   * @return why there is no room for the watch; null if there is
+   */
+  public ApiError tryCreate(WatchRequest request, IntFunction<ApiError> limit) {
+    synchronized (watches.lock) {
+      var refusal = limit.apply(share.watches);
+      if (refusal == null && !share.fits(request)) {
+        refusal = ApiError.TOO_MANY_REQUESTS;
+      }
+      if (refusal == null) {
+        create(request);
+      }
+      return refusal;
+    }
   }
 
   /** Creates a watch, or refuses the request and gives the reason. A closed stream ignores it. */
@@ -221,11 +266,11 @@ public final class WatchStream implements AutoCloseable {
       long before = held;
       // Set this before hold() wakes other streams: they must see that there is room.
       held = closed ? 0 : Math.max(0, sink.held());
-      watches.room.hold(held - before);
+      share.room.hold(held - before);
       long change = Math.min(oversizedBytes, held - heldOversized);
       if (change != 0) {
         heldOversized += change;
-        watches.room.holdOversized(change);
+        share.room.holdOversized(change);
       }
     }
   }
@@ -234,14 +279,14 @@ public final class WatchStream implements AutoCloseable {
   boolean takes(Watcher watcher) {
     return !blocked
         && (amid == null || amid == watcher)
-        && (sink.held() < 0 || (watches.room.fits(() -> held) && !awaitsOversizedRoom()));
+        && (sink.held() < 0 || (share.room.fits(() -> held) && !awaitsOversizedRoom()));
   }
 
   /**
    * Returns whether the next response is oversized, and finds no room. Called with the lock held.
    */
   boolean awaitsOversizedRoom() {
-    return oversized && !watches.room.fitsOversized();
+    return oversized && !share.room.fitsOversized();
   }
 
   /**

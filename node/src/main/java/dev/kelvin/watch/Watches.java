@@ -2,7 +2,7 @@ package dev.kelvin.watch;
 
 import dev.kelvin.memory.MemoryPlan;
 import dev.kelvin.memory.Pool;
-import dev.kelvin.memory.Reservation;
+import dev.kelvin.memory.Pools;
 import dev.kelvin.store.Reader;
 import dev.kelvin.store.model.Change;
 import dev.kelvin.store.model.ChangeListener;
@@ -13,8 +13,10 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
@@ -55,7 +57,12 @@ public final class Watches implements ChangeListener, AutoCloseable {
   private final Semaphore dispatchTurn = new Semaphore(0);
 
   private final LongAdder events = new LongAdder();
-  final AnswerRoom room;
+
+  /** That of the clients who belong to no tenant. */
+  private final WatchShare common;
+
+  /** Those of the tenants that have streams. Changed with the lock held. */
+  private final Map<String, WatchShare> shares = new ConcurrentHashMap<>();
 
   /** Guards the fields below, the streams and their watchers. Never held during I/O. */
   final Object lock = new Object();
@@ -82,7 +89,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
 
   private long openedStreams;
   private volatile int count;
-  private final Reservation memory;
+
   private final RepeatedWarning shedding = new RepeatedWarning();
   private volatile boolean closed;
 
@@ -92,10 +99,10 @@ public final class Watches implements ChangeListener, AutoCloseable {
   public Watches(Reader reader, WatchLimits limits) {
     this.reader = reader;
     this.limits = limits;
-    memory = limits.memory().pool(Pool.CLIENTS).reserve();
+
     var eventPool = limits.memory().pool(Pool.EVENTS);
     queue = new ChangeQueue(limits.queued(), eventPool.reserveUrgent());
-    room = new AnswerRoom(eventPool, catchUpDue::release);
+    common = new WatchShare("", limits.memory(), catchUpDue::release);
     position = reader.revision();
     delivered = position;
   }
@@ -252,7 +259,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
    * large revision have this size, too.
    */
   long answerBytes() {
-    return room.answer(limits.answer());
+    return common.room.answer(limits.answer());
   }
 
   /** Returns whether a response is much larger than it would be if it could be cut anywhere. */
@@ -280,7 +287,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
 
   void add(Watcher watcher) {
     count++;
-    memory.add(watcher.request.heapBytes());
+    watcher.stream.share.count(watcher.request, 1);
     place(watcher);
     if (!watcher.synced) {
       catchUpDue.release();
@@ -309,7 +316,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
 
   void remove(Watcher watcher) {
     count--;
-    memory.shrink(watcher.request.heapBytes());
+    watcher.stream.share.count(watcher.request, -1);
     watcher.closed = true;
     if (watcher.synced) {
       synced.remove(watcher);
@@ -324,8 +331,27 @@ public final class Watches implements ChangeListener, AutoCloseable {
     asking.add(stream);
   }
 
+  /** Returns the share of a tenant, for one more stream. */
+  WatchShare enter(String tenant, Pools memory) {
+    var share =
+        tenant.isEmpty()
+            ? common
+            : shares.computeIfAbsent(
+                tenant, _ -> new WatchShare(tenant, memory, catchUpDue::release));
+    share.streams++;
+    return share;
+  }
+
+  void leave(WatchShare share) {
+    if (--share.streams == 0) {
+      shares.remove(share.tenant);
+    }
+  }
+
   void closed(WatchStream stream) {
-    streams.remove(stream);
+    if (streams.remove(stream)) {
+      leave(stream.share);
+    }
     asking.remove(stream);
   }
 
@@ -335,18 +361,13 @@ public final class Watches implements ChangeListener, AutoCloseable {
 
   // Called by any thread.
 
-  boolean fits(WatchRequest request) {
-    try (var trial = memory.pool().reserve()) {
-      return trial.admit(request.heapBytes());
-    }
-  }
-
   /**
    * Ends the streams with the most watches while the memory is {@link MemoryPlan#isOverdrawn
    * overdrawn}. Their clients can go on at another member. Locks keep their watches.
    */
   public void fitToMemory() {
-    room.wakeIfWanted();
+    common.room.wakeIfWanted();
+    shares.values().forEach(share -> share.room.wakeIfWanted());
     if (!limits.memory().isOverdrawn()) {
       return;
     }
@@ -377,7 +398,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
       if (closed) {
         return Optional.empty();
       }
-      var stream = new WatchStream(this, sink, openedStreams++);
+      var stream = new WatchStream(this, sink, openedStreams++, enter("", limits.memory()));
       streams.add(stream);
       return Optional.of(stream);
     }
@@ -431,6 +452,14 @@ public final class Watches implements ChangeListener, AutoCloseable {
     return count;
   }
 
+  /** Returns the number of watches of a tenant. */
+  public int watchers(String tenant) {
+    synchronized (lock) {
+      var share = shares.get(tenant);
+      return share == null ? 0 : share.watches;
+    }
+  }
+
   public int lagging() {
     synchronized (lock) {
       return lagging.size();
@@ -456,7 +485,8 @@ public final class Watches implements ChangeListener, AutoCloseable {
    * responses.
    */
   public boolean starved() {
-    return room.starved();
+    return common.room.starved()
+        || shares.values().stream().anyMatch(share -> share.room.starved());
   }
 
   /** Returns the number of events that sinks have taken. */

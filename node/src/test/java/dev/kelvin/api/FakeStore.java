@@ -42,6 +42,7 @@ import dev.kelvin.store.model.Outcome;
 import dev.kelvin.store.model.Past;
 import dev.kelvin.store.model.RangeCursor;
 import dev.kelvin.store.snapshot.SnapshotExport;
+import dev.kelvin.store.tenant.Tenants;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -125,7 +126,7 @@ public final class FakeStore implements Reader {
               ? new Outcome.AuthDone(revision.get())
               : new Outcome.Failed(result.refusal());
         }
-        case MEMBER, FORMAT, MARK, HOLD, REPLAY, LEASE_EXPIRE, LEASE_CHECKPOINT ->
+        case MEMBER, FORMAT, MARK, HOLD, REPLAY, TENANT, LEASE_EXPIRE, LEASE_CHECKPOINT ->
             throw new IllegalArgumentException("not a request of a client");
       };
     } catch (InvalidProtocolBufferException e) {
@@ -290,6 +291,16 @@ public final class FakeStore implements Reader {
   @Override
   public List<Lease> leases() {
     return List.copyOf(leases.values());
+  }
+
+  @Override
+  public Tenants tenants() {
+    return Tenants.NONE;
+  }
+
+  @Override
+  public int leaseCount(String tenant) {
+    return 0;
   }
 
   @Override

@@ -122,6 +122,24 @@ class ConsoleIT {
   }
 
   @Test
+  void aTenantSeesItsOwnUsage() {
+    var kelvin = KelvinCommand.of(node);
+    for (var line :
+        List.of(
+            "tenant add rented --prefix rented/ --max-keys 4",
+            "tenant add next --prefix next/",
+            "role add rented",
+            "role grant-permission rented readwrite rented/ --prefix",
+            "user add renter:pencil",
+            "user grant-role renter rented")) {
+      kelvin.ok((line + " --user root:secret").split(" ", -1));
+    }
+    put("rented/key", "value");
+    open("tenants", "renter", "pencil");
+    browser.awaitTexts("tbody td", "rented", "rented/", "15 B", "1 of 4", "0", "0", "–");
+  }
+
+  @Test
   void aUserLogsInBrowsesEditsAndMeetsAConflict() {
     put("app/db/limits", "{\"id\":9007199254740993}");
     open("keys", "root", "wrong");

@@ -66,7 +66,7 @@ class EveryCallIT {
       rules(
           "Auth/Authenticate Auth/AuthStatus Health/Check Health/Watch",
           "Cluster/MemberList Lease/LeaseGrant Lease/LeaseTimeToLive Maintenance/Alarm Maintenance/Status History/Status History/RevisionAt"
-              + " Console/Changed Console/Decode Console/Overview Console/Folder Console/Usage Console/Leases",
+              + " Console/Changed Console/Decode Console/Overview Console/Folder Console/Usage Console/Leases Tenants/List",
           """
       KV/Range KV/RangeStream KV/Put KV/DeleteRange KV/Txn KV/Compact Watch/Watch
       KeyValue/Get KeyValue/Set KeyValue/Delete Lease/LeaseRevoke Lease/LeaseKeepAlive Lease/LeaseLeases
@@ -77,7 +77,7 @@ class EveryCallIT {
       Auth/AuthEnable Auth/AuthDisable Auth/UserAdd Auth/UserGet Auth/UserList Auth/UserDelete
       Auth/UserChangePassword Auth/UserGrantRole Auth/UserRevokeRole Auth/RoleAdd Auth/RoleGet
       Auth/RoleList Auth/RoleDelete Auth/RoleGrantPermission Auth/RoleRevokePermission
-          Console/Top History/Events
+          Console/Top History/Events Tenants/Add Tenants/Set Tenants/Remove
       History/Versions History/Snapshot History/Hold History/Changes History/Digest Migration/Status Migration/Replay""");
 
   /** Bootstrap and Join change nothing at a member. Only TLS guards the last three. */

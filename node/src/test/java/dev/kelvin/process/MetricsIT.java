@@ -225,6 +225,7 @@ class MetricsIT {
   @Test
   @Order(5)
   void everyQueryOfTheChartsAlertsAndDashboardFindsItsSeries() throws Exception {
+    KelvinCommand.of(asked).ok("tenant", "add", "shop", "--prefix=shop/", "--max-keys=9");
     asked.get("/readyz");
     var page = Scrape.of(asked);
     for (var queries : List.of(Queries.ofAlerts(), Queries.ofDashboard())) {

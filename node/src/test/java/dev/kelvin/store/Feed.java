@@ -16,6 +16,7 @@ import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.history.HoldRequest;
 import dev.kelvin.proto.history.Mark;
 import dev.kelvin.proto.migration.ReplayRequest;
+import dev.kelvin.proto.tenant.TenantCommand;
 import dev.kelvin.proto.users.AuthCommand;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntryKind;
@@ -31,6 +32,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** Feeds commands to a store as the replica would, and hears what it answers. */
 public final class Feed implements StateMachine.Listener {
@@ -42,6 +44,10 @@ public final class Feed implements StateMachine.Listener {
   public final Store store;
   public final Map<Long, Outcome> outcomes = new HashMap<>();
   final List<ClusterState> memberships = new ArrayList<>();
+
+  /** Gets the entries after they are applied. */
+  Consumer<List<Entry>> follower = _ -> {};
+
   private final List<Entry> pending = new ArrayList<>();
 
   /** Makes the next requests. */
@@ -113,6 +119,7 @@ public final class Feed implements StateMachine.Listener {
           case AlarmRequest _ -> CommandKind.ALARM;
           case AuthCommand _ -> CommandKind.AUTH;
           case SwitchFormatRequest _ -> CommandKind.FORMAT;
+          case TenantCommand _ -> CommandKind.TENANT;
           case Mark _ -> CommandKind.MARK;
           case HoldRequest _ -> CommandKind.HOLD;
           case ReplayRequest _ -> CommandKind.REPLAY;
@@ -133,6 +140,7 @@ public final class Feed implements StateMachine.Listener {
   public List<Entry> apply() {
     var entries = List.copyOf(pending);
     store.apply(entries, this);
+    follower.accept(entries);
     pending.clear();
     return entries;
   }

@@ -27,7 +27,8 @@ final class Comparison {
                 copyRevision == revision ? "" : "revision " + copyRevision,
                 difference("keys", one.getKeys(), other.getKeys()),
                 difference("leases", one.getLeases(), other.getLeases()),
-                difference("users", one.getUsers(), other.getUsers()))
+                difference("users", one.getUsers(), other.getUsers()),
+                difference("tenants", one.getTenants(), other.getTenants()))
             .filter(text -> !text.isEmpty())
             .toList();
     if (!differences.isEmpty()) {

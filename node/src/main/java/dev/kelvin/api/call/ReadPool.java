@@ -1,11 +1,15 @@
 package dev.kelvin.api.call;
 
 import dev.kelvin.store.model.Effort;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The threads for reads that touch the disk or take long. There are separate threads for brief
@@ -21,6 +25,12 @@ public final class ReadPool implements AutoCloseable {
   private final ThreadPoolExecutor longPool;
   private final ThreadPoolExecutor wholePool;
 
+  /** For each group of threads, the tasks that wait in the lanes of tenants. */
+  private final Map<ThreadPoolExecutor, AtomicInteger> inLanes = new ConcurrentHashMap<>();
+
+  /** Empty unless this is the share of a tenant. */
+  private final Map<ThreadPoolExecutor, Lane> lanes = new HashMap<>();
+
   public ReadPool(int threads, int queue) {
     this.queue = queue;
     briefPool = pool("brief-read-", threads);
@@ -28,6 +38,30 @@ public final class ReadPool implements AutoCloseable {
     // More threads would take processor time from short reads.
     longPool = pool("long-read-", Math.max(2, threads / 2));
     wholePool = pool("whole-read-", 1);
+  }
+
+  private ReadPool(ReadPool whole) {
+    queue = whole.queue;
+    briefPool = whole.briefPool;
+    shortPool = whole.shortPool;
+    longPool = whole.longPool;
+    wholePool = whole.wholePool;
+    for (var pool : List.of(briefPool, shortPool, longPool, wholePool)) {
+      lanes.put(
+          pool,
+          new Lane(
+              task -> whole.execute(pool, task),
+              Math.max(1, pool.getCorePoolSize() / 2),
+              whole.inLanes.computeIfAbsent(pool, _ -> new AtomicInteger())));
+    }
+  }
+
+  /**
+   * Returns a pool for one tenant, which uses at most half of these threads. It is not to be
+   * closed.
+   */
+  public ReadPool share() {
+    return new ReadPool(this);
   }
 
   private static ThreadPoolExecutor pool(String name, int threads) {
@@ -71,10 +105,16 @@ public final class ReadPool implements AutoCloseable {
   }
 
   private boolean offer(ThreadPoolExecutor pool, Runnable task) {
-    return pool.getQueue().size() < queue && execute(pool, task);
+    var lane = lanes.get(pool);
+    return (lane == null ? pool.getQueue().size() < queue : lane.hasRoom(queue))
+        && execute(pool, task);
   }
 
-  private static boolean execute(ThreadPoolExecutor pool, Runnable task) {
+  private boolean execute(ThreadPoolExecutor pool, Runnable task) {
+    var lane = lanes.get(pool);
+    if (lane != null) {
+      return !pool.isShutdown() && lane.execute(task);
+    }
     try {
       pool.execute(task);
       return true;

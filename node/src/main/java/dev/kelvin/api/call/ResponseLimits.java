@@ -1,6 +1,7 @@
 package dev.kelvin.api.call;
 
 import dev.kelvin.memory.MemoryPlan;
+import dev.kelvin.memory.Pools;
 import java.time.Duration;
 
 /**
@@ -8,7 +9,7 @@ import java.time.Duration;
  *
  * @param patience how long a client may receive nothing of its response before the call is ended
  */
-public record ResponseLimits(MemoryPlan memory, Duration patience) {
+public record ResponseLimits(Pools memory, Duration patience) {
   /** The responses of a connection reserve no memory up to this size together. */
   public static final int FREE_BYTES = 16 << 10;
 

@@ -3,9 +3,9 @@ package dev.kelvin.api.check;
 import dev.kelvin.api.call.Exchange;
 import dev.kelvin.api.call.HoldingExchange;
 import dev.kelvin.error.ApiError;
-import dev.kelvin.memory.MemoryPlan;
 import dev.kelvin.memory.MemoryPool;
 import dev.kelvin.memory.Pool;
+import dev.kelvin.memory.Pools;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -28,7 +28,7 @@ public final class LargeTransactions {
   private final Duration patience;
   private final MemoryPool pool;
 
-  public LargeTransactions(Limits limits, MemoryPlan memory) {
+  public LargeTransactions(Limits limits, Pools memory) {
     this(limits, memory.pool(Pool.BULK), Duration.ofSeconds(20));
   }
 

@@ -1,9 +1,9 @@
 package dev.kelvin.api.check;
 
 import dev.kelvin.error.ApiError;
-import dev.kelvin.memory.MemoryPlan;
 import dev.kelvin.memory.MemoryPool;
 import dev.kelvin.memory.Pool;
+import dev.kelvin.memory.Pools;
 import dev.kelvin.store.Reader;
 import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.model.Lease;
@@ -15,7 +15,7 @@ import dev.kelvin.store.model.Lease;
 public final class LeaseQuota {
   private final MemoryPool pool;
 
-  public LeaseQuota(MemoryPlan memory) {
+  public LeaseQuota(Pools memory) {
     pool = memory.pool(Pool.LEASES);
   }
 
@@ -24,8 +24,13 @@ public final class LeaseQuota {
     return (pool.limitBytes() + pool.reserveBytes()) / Lease.HEAP_BYTES;
   }
 
-  /** Returns the error if a command would add a lease for which there is no room; or null. */
-  public ApiError refusal(CommandKind kind, Reader reader) {
+  /**
+   * Returns the error if a command would add a lease for which there is no room; or null. A tenant
+   * has room for half of the leases that all others leave.
+   *
+   * @param tenant empty for none
+   */
+  public ApiError refusal(CommandKind kind, Reader reader, String tenant) {
     if (kind != CommandKind.LEASE_GRANT && kind != CommandKind.TIMED_PUT) {
       return null;
     }
@@ -33,7 +38,11 @@ public final class LeaseQuota {
     // A full cache must not keep out the sessions of locks and elections.
     long most = kind == CommandKind.TIMED_PUT ? maxLeases - maxLeases / 10 : maxLeases;
     if (reader.leaseCount() < most) {
-      return null;
+      int own = reader.leaseCount(tenant);
+      return reader.leaseCount() + own < most
+          ? null
+          : ApiError.tenantFull(
+              tenant, "its " + own + " leases take its share of the memory; let some end");
     }
     pool.refused();
     return ApiError.TOO_MANY_LEASES;

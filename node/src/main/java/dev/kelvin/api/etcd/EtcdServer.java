@@ -156,7 +156,12 @@ public final class EtcdServer implements AutoCloseable {
         .methods()
         .forEach((name, method) -> frequent.put(LeaseGrpc.SERVICE_NAME + "/" + name, method));
     frequent.put(AuthGrpc.SERVICE_NAME + "/Authenticate", auth.methods().get("Authenticate"));
-    var uploads = new UploadMemory(requests.memory(), UPLOAD_PATIENCE, definitions);
+    var uploads =
+        new UploadMemory(
+            requests.memory(),
+            caller -> requests.shares().of(caller).memory(),
+            UPLOAD_PATIENCE,
+            definitions);
     for (var each : Stream.concat(outer.stream(), Stream.of(inner.builder())).toList()) {
       limited(each);
       definitions.forEach(each::addService);

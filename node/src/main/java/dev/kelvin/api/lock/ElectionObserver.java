@@ -124,11 +124,11 @@ public final class ElectionObserver {
     var watch =
         new WatchRequest(
             0, key, end, from, false, false, false, false, WatchRequest.UNASKED_PART_BYTES);
-    if (!watches.fits(watch)) {
-      end(ApiError.TOO_MANY_REQUESTS);
+    var refusal = requests.shares().of(caller).watch(watches, watch);
+    if (refusal != null) {
+      end(refusal);
       return;
     }
-    watches.create(watch);
     // What the client has not read yet counts for this watch, too.
     watches.taken();
   }

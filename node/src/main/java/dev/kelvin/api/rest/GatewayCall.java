@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.kelvin.error.ApiError;
-import dev.kelvin.memory.MemoryPlan;
 import dev.kelvin.memory.Pool;
+import dev.kelvin.memory.Pools;
 import dev.kelvin.memory.Reservation;
 import dev.kelvin.transport.ClientAddresses;
 import dev.kelvin.transport.GrpcFraming;
@@ -53,7 +53,7 @@ final class GatewayCall implements InnerConnection.Listener {
   /** Null until the call begins. */
   private InnerConnection.Call call;
 
-  GatewayCall(HttpServerRequest request, MethodDescriptor<?, ?> method, MemoryPlan plan) {
+  GatewayCall(HttpServerRequest request, MethodDescriptor<?, ?> method, Pools plan) {
     this.request = request;
     this.method = method;
     memory = plan.pool(Pool.REQUESTS).reserveSmall();

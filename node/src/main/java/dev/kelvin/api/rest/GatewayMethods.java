@@ -8,6 +8,7 @@ import dev.kelvin.proto.etcdserverpb.LeaseGrpc;
 import dev.kelvin.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kelvin.proto.etcdserverpb.WatchGrpc;
 import dev.kelvin.proto.history.HistoryGrpc;
+import dev.kelvin.proto.tenant.TenantsGrpc;
 import dev.kelvin.proto.v3electionpb.ElectionGrpc;
 import dev.kelvin.proto.v3lockpb.LockGrpc;
 import io.grpc.MethodDescriptor;
@@ -91,6 +92,7 @@ final class GatewayMethods {
       case "console/changed" -> ConsoleGrpc.getChangedMethod();
       case "console/usage" -> ConsoleGrpc.getUsageMethod();
       case "console/leases" -> ConsoleGrpc.getLeasesMethod();
+      case "tenant/list" -> TenantsGrpc.getListMethod();
       default -> null;
     };
   }

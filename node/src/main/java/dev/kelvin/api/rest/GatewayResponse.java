@@ -5,8 +5,8 @@ import static io.netty.buffer.ByteBufUtil.writeAscii;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import dev.kelvin.error.ApiError;
-import dev.kelvin.memory.MemoryPlan;
 import dev.kelvin.memory.Pool;
+import dev.kelvin.memory.Pools;
 import dev.kelvin.memory.Reservation;
 import dev.kelvin.transport.GrpcFraming;
 import io.grpc.Status;
@@ -36,7 +36,7 @@ final class GatewayResponse {
   private final HttpServerResponse response;
   private final Descriptor type;
   private final boolean stream;
-  private final MemoryPlan plan;
+  private final Pools plan;
   private Reservation memory;
   private final LongConsumer allow;
   private final Executor loop = RequestEventLoop.current();
@@ -62,11 +62,7 @@ final class GatewayResponse {
    * @param allow lets so many further bytes arrive
    */
   GatewayResponse(
-      HttpServerRequest request,
-      Descriptor type,
-      boolean stream,
-      MemoryPlan plan,
-      LongConsumer allow) {
+      HttpServerRequest request, Descriptor type, boolean stream, Pools plan, LongConsumer allow) {
     this.request = request;
     this.type = type;
     this.stream = stream;

@@ -3,7 +3,7 @@ package dev.kelvin.api.rest;
 import com.google.protobuf.ByteString;
 import dev.kelvin.api.RequestHandler;
 import dev.kelvin.error.ApiError;
-import dev.kelvin.memory.MemoryPlan;
+import dev.kelvin.memory.Pools;
 import dev.kelvin.proto.etcdserverpb.LeaseGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -36,7 +36,7 @@ public class GatewayRoutes {
   private final RequestBodies bodies;
   private final Instance<LocalAddress> services;
   private final int maxBody;
-  private final MemoryPlan memory;
+  private final Pools memory;
   private final BrowserRules browsers;
 
   /** Calls in progress that can go on forever. */

@@ -1,7 +1,7 @@
 package dev.kelvin.api.rest;
 
-import dev.kelvin.memory.MemoryPlan;
 import dev.kelvin.memory.Pool;
+import dev.kelvin.memory.Pools;
 import dev.kelvin.transport.FileDescriptors;
 import io.vertx.ext.web.RoutingContext;
 import org.jspecify.annotations.NullMarked;
@@ -18,7 +18,7 @@ final class HttpStreams {
   private HttpStreams() {}
 
   /** Takes what a stream needs until its response ends. Returns false if the node lacks it. */
-  static boolean admit(RoutingContext context, MemoryPlan plan) {
+  static boolean admit(RoutingContext context, Pools plan) {
     var memory = plan.pool(Pool.CLIENTS).reserve();
     if (!memory.admit(STREAM_BYTES) || !FileDescriptors.beginHttpStream()) {
       memory.close();

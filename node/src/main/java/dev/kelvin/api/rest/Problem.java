@@ -64,7 +64,9 @@ record Problem(int status, String detail, Map<String, Long> members, Map<String,
     if (error.equals(COMPACTED)) {
       return 410;
     }
-    if (error.equals(ApiError.NO_SPACE) || error.equals(ApiError.TOO_MANY_LEASES)) {
+    if (error.equals(ApiError.NO_SPACE)
+        || error.equals(ApiError.TOO_MANY_LEASES)
+        || ApiError.isTenantFull(error.text())) {
       return 507;
     }
     if (error.equals(ApiError.LEARNER)) {

@@ -217,7 +217,12 @@ public class WatchRoutes {
     if (stopping) {
       throw Problem.of(ApiError.STOPPED).exception();
     }
-    if (!HttpStreams.admit(context, requests.memory())) {
+    var share = requests.shares().of(wanted.caller);
+    var full = share.watchRefusal(member.watches().watchers(share.tenant()));
+    if (full != null) {
+      throw Problem.of(full).exception();
+    }
+    if (!HttpStreams.admit(context, share.memory())) {
       throw new Problem(503, "this node has no room for another event stream").exception();
     }
     var access = requests.access();
@@ -252,9 +257,9 @@ public class WatchRoutes {
           streams.remove(events);
           stream.get().close();
         });
-    stream.get().create(watch);
-    if (stopping) {
-      events.end(ApiError.STOPPED);
+    var refusal = share.watch(stream.get(), watch);
+    if (refusal != null || stopping) {
+      events.end(stopping ? ApiError.STOPPED : refusal);
     }
   }
 

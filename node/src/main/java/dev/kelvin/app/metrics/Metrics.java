@@ -6,6 +6,9 @@ import static dev.kelvin.app.metrics.Exposition.Type.HISTOGRAM;
 
 import dev.kelvin.admin.HoldReport;
 import dev.kelvin.api.EtcdVersion;
+import dev.kelvin.api.RequestHandler;
+import dev.kelvin.api.Shares;
+import dev.kelvin.api.TenantRequests;
 import dev.kelvin.api.cache.TcpServers;
 import dev.kelvin.api.check.LeaseQuota;
 import dev.kelvin.api.check.Limits;
@@ -48,6 +51,7 @@ public class Metrics {
 
   private final Node node;
   private final Limits limits;
+  private final Shares shares;
   private final EtcdServer etcd;
   private final TcpServers tcp;
   private final HealthMeter health;
@@ -59,6 +63,7 @@ public class Metrics {
   Metrics(
       Node node,
       Limits limits,
+      RequestHandler handler,
       EtcdServer etcd,
       TcpServers tcp,
       HealthMeter health,
@@ -66,6 +71,7 @@ public class Metrics {
       CollectorRegistry jvm) {
     this.node = node;
     this.limits = limits;
+    shares = handler.shares();
     this.etcd = etcd;
     this.tcp = tcp;
     this.health = health;
@@ -94,7 +100,7 @@ public class Metrics {
         LogOutput.droppedLines());
     page.counter(
         "kelvin_request_log_lines_dropped_total",
-        "Lines of the request log that nobody read, or that were beyond the limit for slow requests.",
+        "Lines of the request log that nobody read, or that were beyond a limit for each second.",
         LogOutput.droppedRequestLines() + RequestLog.current().omittedLines());
     ProcessMetrics.write(page);
     var rest = new StringWriter();
@@ -105,6 +111,7 @@ public class Metrics {
   private void member(Exposition page, LocalMember member) {
     store(page, member.reader());
     HoldMetrics.write(page, HoldReport.of(member.reader(), System.currentTimeMillis()));
+    TenantMetrics.write(page, TenantRequests.usage(member), shares);
     watches(page, member.watches());
     replica(page, member.metrics());
     disk(page, member.metrics());

@@ -34,6 +34,8 @@ import dev.kelvin.proto.history.Mark;
 import dev.kelvin.proto.journal.JournalState;
 import dev.kelvin.proto.migration.ReplayRequest;
 import dev.kelvin.proto.mvccpb.KeyValue;
+import dev.kelvin.proto.tenant.TenantChanged;
+import dev.kelvin.proto.tenant.TenantCommand;
 import dev.kelvin.proto.users.AuthCommand;
 import dev.kelvin.store.command.Command;
 import dev.kelvin.store.command.CommandCodec;
@@ -53,6 +55,8 @@ import dev.kelvin.store.read.Ranges;
 import dev.kelvin.store.rocks.RowBatch;
 import dev.kelvin.store.rocks.RowFormat;
 import dev.kelvin.store.scan.DatabaseSource;
+import dev.kelvin.store.tenant.Account;
+import dev.kelvin.store.tenant.TenantRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -67,6 +71,7 @@ import java.util.function.Function;
 public final class Applier {
   private final WriteTxn state;
   private final LeaseBatch leases;
+  private final TenantBatch tenants;
   private final DatabaseSource base;
   private final RowBatch rows;
   private final JournalBatch journal;
@@ -77,6 +82,9 @@ public final class Applier {
 
   /** Whoever made the current request. */
   private Principal client;
+
+  /** The tenant to which that client belongs; null for none. */
+  private Account tenant;
 
   /** The author of the changes that follow. */
   private String user;
@@ -112,6 +120,7 @@ public final class Applier {
   Applier(
       WriteTxn state,
       LeaseBatch leases,
+      TenantBatch tenants,
       DatabaseSource base,
       RowBatch rows,
       Alarms alarms,
@@ -119,6 +128,7 @@ public final class Applier {
       boolean tell) {
     this.state = state;
     this.leases = leases;
+    this.tenants = tenants;
     this.base = base;
     this.rows = rows;
     cluster = base.meta().cluster();
@@ -167,6 +177,10 @@ public final class Applier {
     return leases;
   }
 
+  TenantBatch tenants() {
+    return tenants;
+  }
+
   WriteTxn state() {
     return state;
   }
@@ -183,6 +197,7 @@ public final class Applier {
   Outcome apply(Command command, long term, boolean wanted) {
     changes = 0;
     client = command.client();
+    tenant = tenants.tenants().ofUser(auth, client.user());
     author(client.user(), Author.Cause.REQUEST);
     longestEntry = Math.max(longestEntry, command.payload().size());
     answerLeft = MAX_ANSWER;
@@ -213,6 +228,7 @@ public final class Applier {
             case REPLAY ->
                 new Replay(this, journal, base, rows, client)
                     .run(parse(ReplayRequest.parser(), command));
+            case TENANT -> changeTenants(parse(TenantCommand.parser(), command));
             case MEMBER -> member(command.payload().toByteArray());
             // Parts of it are stored, and other releases store their unknown fields, too.
             case AUTH -> changeUsers(AuthCommand.parseFrom(command.payload()));
@@ -229,7 +245,7 @@ public final class Applier {
     var refusal =
         switch (command.kind()) {
           case AUTH, HOLD, REPLAY -> auth.admin(client);
-          case COMPACT -> null;
+          case COMPACT, TENANT -> null;
           default -> journal.isCopy() && Alarms.changes(command) ? ApiError.MIGRATING : null;
         };
     return refusal == null ? alarms.refusal(command) : refusal;
@@ -270,6 +286,9 @@ public final class Applier {
     var error = refusal(rights -> rights.put(request));
     if (error == null) {
       error = checkPut(request);
+    }
+    if (error == null) {
+      error = checkGrowth(request);
     }
     if (error != null) {
       return new Outcome.Failed(error);
@@ -317,9 +336,42 @@ public final class Applier {
     if (leases.get(lease) != null) {
       return new Outcome.Failed(ApiError.LEASE_EXISTS);
     }
+    // The lease that the key has of its own ends with this put.
+    var previous = tenant == null ? null : state.current(request.put().getKey());
+    var replaced = previous == null ? null : leases.get(previous.lease());
+    if (replaced == null || !replaced.own() || !replaced.tenant().equals(tenant.name())) {
+      error = checkGrant();
+    }
+    if (error == null) {
+      error = checkGrowth(request.put());
+    }
+    if (error != null) {
+      return new Outcome.Failed(error);
+    }
     put(request.put());
     grant(lease, request.seconds(), true);
     return wanted ? new Outcome.PutDone(revisionSoFar()) : null;
+  }
+
+  private ApiError checkGrowth(PutRequest request) {
+    return tenants.tenants().isEmpty() ? null : tenants.refusal(List.of(request), List.of());
+  }
+
+  private ApiError checkGrant() {
+    return tenant == null
+        ? null
+        : TenantRules.ofGrant(tenants.row(tenant).getTenant(), leases.count(tenant.name()));
+  }
+
+  /** With a key in another tenant's lease, a client would keep that tenant from renewing it. */
+  private ApiError checkOwner(long id) {
+    var lease = tenant == null ? null : leases.get(id);
+    return lease == null
+            || lease.tenant().isEmpty()
+            || lease.tenant().equals(tenant.name())
+            || tenants.tenants().named(lease.tenant()) == null
+        ? null
+        : ApiError.PERMISSION_DENIED;
   }
 
   /** Returns the error with which a put must be refused, or null. */
@@ -327,8 +379,9 @@ public final class Applier {
     if (request.getLease() != 0 && leases.get(request.getLease()) == null) {
       return ApiError.LEASE_NOT_FOUND;
     }
-    if (!request.getIgnoreValue() && !request.getIgnoreLease()) {
-      return null;
+    var foreign = checkOwner(request.getLease());
+    if (foreign != null || (!request.getIgnoreValue() && !request.getIgnoreLease())) {
+      return foreign;
     }
     var version = state.current(request.getKey());
     if (version == null) {
@@ -453,6 +506,7 @@ public final class Applier {
   }
 
   private void write(ByteString key, Version version, Version previous) {
+    tenants.write(key, version, previous, tenant);
     state.write(key, version, previous);
     if (changes == 0) {
       journal.author(version.mod(), user, cause);
@@ -497,8 +551,9 @@ public final class Applier {
     if (id == 0 || request.getTTL() <= 0) {
       return new Outcome.Failed(ApiError.MALFORMED);
     }
-    if (leases.get(id) != null) {
-      return new Outcome.Failed(ApiError.LEASE_EXISTS);
+    var error = leases.get(id) == null ? checkGrant() : ApiError.LEASE_EXISTS;
+    if (error != null) {
+      return new Outcome.Failed(error);
     }
     grant(id, request.getTTL(), false);
     return new Outcome.Done(
@@ -510,15 +565,25 @@ public final class Applier {
   }
 
   private void grant(long lease, long seconds, boolean own) {
-    leases.grant(lease, seconds, own);
+    var owner = tenant == null ? "" : tenant.name();
+    leases.grant(lease, seconds, own, owner);
     journal.add(
         revisionSoFar(),
-        entry -> entry.getGrantBuilder().setLease(lease).setTtlSeconds(seconds).setOwn(own));
+        entry ->
+            entry
+                .getGrantBuilder()
+                .setLease(lease)
+                .setTtlSeconds(seconds)
+                .setOwn(own)
+                .setTenant(owner));
   }
 
   private Outcome revoke(LeaseRevokeRequest request) {
     cause = Author.Cause.LEASE_REVOCATION;
     var error = refusal(rights -> rights.revoke(request.getID()));
+    if (error == null) {
+      error = checkOwner(request.getID());
+    }
     if (error == null && !end(request.getID())) {
       error = ApiError.LEASE_NOT_FOUND;
     }
@@ -646,6 +711,21 @@ public final class Applier {
     return result.refusal() == null
         ? new Outcome.AuthDone(state.revision())
         : new Outcome.Failed(result.refusal());
+  }
+
+  /** The leader counts on its own behalf. */
+  private Outcome changeTenants(TenantCommand request) {
+    var refusal = request.hasCount() ? null : auth.admin(client);
+    if (refusal == null) {
+      refusal = tenants.apply(request, journal.state());
+    }
+    if (refusal != null) {
+      return new Outcome.Failed(refusal);
+    }
+    if (!request.hasCount()) {
+      journal.add(state.revision(), entry -> entry.setTenantChange(request));
+    }
+    return new Outcome.Done(TenantChanged.getDefaultInstance());
   }
 
   public static ResponseHeader header(long revision) {

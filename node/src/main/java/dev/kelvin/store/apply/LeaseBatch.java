@@ -26,12 +26,15 @@ import java.util.function.Consumer;
  */
 final class LeaseBatch {
   private final LeaseRows base;
-  private final Map<Long, Lease> known;
+  private final LeaseTable known;
   private final RowBatch rows;
   private final List<LeaseChange> told = new ArrayList<>();
 
   /** Leases that the batch changed; empty for one that has ended. */
   private final Map<Long, Optional<Lease>> touched = new HashMap<>();
+
+  /** For each tenant, the leases that the batch has granted, less those that it has ended. */
+  private final Map<String, Integer> granted = new HashMap<>();
 
   /** For each lease, the keys that the batch attached to it (true) or detached from it (false). */
   private final Map<Long, Map<ByteString, Boolean>> moved = new HashMap<>();
@@ -47,7 +50,7 @@ final class LeaseBatch {
   /**
    * @param known all leases before the batch; {@link #publish} changes it
    */
-  LeaseBatch(DatabaseSource base, Map<Long, Lease> known, RowBatch rows) {
+  LeaseBatch(DatabaseSource base, LeaseTable known, RowBatch rows) {
     this.base = new LeaseRows(base);
     this.known = known;
     this.rows = rows;
@@ -62,24 +65,28 @@ final class LeaseBatch {
   /**
    * @param own as in {@link Lease}; the key must already have been put with this lease
    */
-  void grant(long id, long ttl, boolean own) {
-    set(new Lease(id, ttl, 0, own));
+  void grant(long id, long ttl, boolean own, String tenant) {
+    set(new Lease(id, ttl, 0, own, tenant));
+    granted.merge(tenant, 1, Integer::sum);
     told.add(new LeaseChange.Granted(id, ttl, own));
   }
 
   /** Records the remaining seconds of an existing lease. */
   void checkpoint(long id, long remaining) {
-    var lease = get(id);
-    set(new Lease(id, lease.ttl(), remaining, lease.own()));
+    set(get(id).withRemaining(remaining));
     told.add(new LeaseChange.Checkpointed(id, remaining));
   }
 
   int count() {
     int count = known.size();
     for (var lease : touched.entrySet()) {
-      count += (lease.getValue().isPresent() ? 1 : 0) - (known.containsKey(lease.getKey()) ? 1 : 0);
+      count += (lease.getValue().isPresent() ? 1 : 0) - (known.get(lease.getKey()) != null ? 1 : 0);
     }
     return count;
+  }
+
+  int count(String tenant) {
+    return known.sizeOf(tenant) + granted.getOrDefault(tenant, 0);
   }
 
   private void set(Lease lease) {
@@ -89,6 +96,7 @@ final class LeaseBatch {
 
   /** Ends a lease. Its keys must already have been deleted. */
   void remove(long id) {
+    granted.merge(get(id).tenant(), -1, Integer::sum);
     touched.put(id, Optional.empty());
     rows.delete(RowFormat.lease(id));
     told.add(new LeaseChange.Gone(id));
@@ -129,7 +137,7 @@ final class LeaseBatch {
   void share(long id) {
     if (own(id)) {
       var lease = get(id);
-      set(new Lease(id, lease.ttl(), lease.remaining()));
+      set(new Lease(id, lease.ttl(), lease.remaining(), false, lease.tenant()));
     }
   }
 
@@ -211,8 +219,7 @@ final class LeaseBatch {
    * them in the database.
    */
   void publish() {
-    touched.forEach(
-        (id, lease) -> lease.ifPresentOrElse(now -> known.put(id, now), () -> known.remove(id)));
+    touched.forEach((id, lease) -> known.set(id, lease.orElse(null)));
   }
 
   List<LeaseChange> told() {

@@ -9,7 +9,6 @@ import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.command.MemberChangeCodec;
 import dev.kelvin.store.model.ChangeListener;
 import dev.kelvin.store.model.ClusterState;
-import dev.kelvin.store.model.Lease;
 import dev.kelvin.store.model.LeaseListener;
 import dev.kelvin.store.model.NoSpaceException;
 import dev.kelvin.store.model.Outcome;
@@ -26,7 +25,6 @@ import dev.kelvin.store.scan.DatabaseSource;
 import dev.kelvin.store.scan.LeaseRows;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -64,7 +62,7 @@ final class LogApplier {
 
   private final OpenStore live;
   private final CachedDatabase database;
-  private final Map<Long, Lease> leases;
+  private final LeaseTable leases;
   private final StoreMeter meter;
   private final CommandCodec codec;
   private final long writeBytes;
@@ -95,7 +93,7 @@ final class LogApplier {
   LogApplier(
       OpenStore live,
       CachedDatabase database,
-      Map<Long, Lease> leases,
+      LeaseTable leases,
       StoreMeter meter,
       StoreConfig config) {
     this.live = live;
@@ -252,6 +250,7 @@ final class LogApplier {
   private final class Run {
     private final WriteTxn state;
     private final LeaseBatch batch;
+    private final TenantBatch tenants;
     private final Applier applier;
     private final List<Answer> answers = new ArrayList<>();
     private final List<MembershipEntry> memberships = new ArrayList<>();
@@ -259,7 +258,9 @@ final class LogApplier {
     Run(WriteTxn state, LeaseBatch batch, DatabaseSource base, RowBatch rows, boolean tell) {
       this.state = state;
       this.batch = batch;
-      applier = new Applier(state, batch, base, rows, live.currentAlarms(), live.auth(), tell);
+      tenants = new TenantBatch(live.tenants(), state, base, rows);
+      applier =
+          new Applier(state, batch, tenants, base, rows, live.currentAlarms(), live.auth(), tell);
     }
 
     void carryOut(int number) {
@@ -291,6 +292,7 @@ final class LogApplier {
               indexed,
               applier.auth().used(),
               applier.journal());
+      var usage = tenants.finish();
       live.publish(
           rows,
           next,
@@ -299,6 +301,8 @@ final class LogApplier {
           () -> {
             state.publish();
             batch.publish();
+            usage.run();
+            live.tenants(tenants.tenants());
           });
       meter.add(applier.counts());
       meter.add(batch.told());

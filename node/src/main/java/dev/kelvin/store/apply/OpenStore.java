@@ -32,10 +32,10 @@ import dev.kelvin.store.scan.DatabaseSource;
 import dev.kelvin.store.scan.LeaseRows;
 import dev.kelvin.store.scan.RangeCount;
 import dev.kelvin.store.scan.VersionCache;
+import dev.kelvin.store.tenant.Account;
+import dev.kelvin.store.tenant.Tenants;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.rocksdb.ReadOptions;
@@ -62,7 +62,7 @@ public final class OpenStore {
   private final GarbageCollector housekeeping;
 
   /** All leases. The applying thread changes them when it publishes a batch. */
-  private final Map<Long, Lease> leases = new ConcurrentHashMap<>();
+  private final LeaseTable leases = new LeaseTable();
 
   private final Reservation leaseMemory;
 
@@ -79,6 +79,7 @@ public final class OpenStore {
   private volatile Meta meta;
   private volatile Alarms alarms;
   private volatile AuthState auth;
+  private volatile Tenants tenants;
 
   /** Null unless the database is being copied. */
   private volatile PinnedStates copied;
@@ -96,7 +97,8 @@ public final class OpenStore {
       auth = AuthRow.decode(database.get(AuthRow.KEY));
       housekeeping = new GarbageCollector(database, HOUSEKEEPING_EVENTS, meter);
       try (var rows = DatabaseSource.latest(database, meta)) {
-        new LeaseRows(rows).leases(lease -> leases.put(lease.id(), lease));
+        new LeaseRows(rows).leases(lease -> leases.set(lease.id(), lease));
+        tenants = new Tenants(rows.tenants().stream().map(Account::new).toList());
       }
       applier.recover();
       countLeases();
@@ -130,8 +132,21 @@ public final class OpenStore {
     return leases.size();
   }
 
+  public int leaseCount(String tenant) {
+    return leases.sizeOf(tenant);
+  }
+
+  public Tenants tenants() {
+    return tenants;
+  }
+
+  /** Called while a batch is published. */
+  void tenants(Tenants next) {
+    tenants = next;
+  }
+
   public List<Lease> leases() {
-    return List.copyOf(leases.values());
+    return leases.all();
   }
 
   public void apply(

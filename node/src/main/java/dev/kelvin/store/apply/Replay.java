@@ -9,6 +9,7 @@ import dev.kelvin.proto.migration.MigrationPhase;
 import dev.kelvin.proto.migration.MigrationState;
 import dev.kelvin.proto.migration.ReplayRequest;
 import dev.kelvin.store.command.ReplayChecks;
+import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Outcome;
 import dev.kelvin.store.rocks.RowBatch;
 import dev.kelvin.store.rocks.RowFormat;
@@ -119,7 +120,8 @@ final class Replay {
         leases.grant(
             entry.getGrant().getLease(),
             entry.getGrant().getTtlSeconds(),
-            entry.getGrant().getOwn());
+            entry.getGrant().getOwn(),
+            Journals.hasTenants(journal.state()) ? entry.getGrant().getTenant().intern() : "");
       }
       case ENDED_LEASE -> {
         if (leases.get(entry.getEndedLease()) != null) {
@@ -128,6 +130,7 @@ final class Replay {
       }
       case USER_CHANGE ->
           applier.auth(AuthChanges.apply(applier.auth(), entry.getUserChange()).state());
+      case TENANT_CHANGE -> applier.tenants().apply(entry.getTenantChange(), journal.state());
       case USERS -> applier.auth(AuthChanges.addNew(applier.auth(), entry.getUsers()));
       case COMPACTED_REVISION -> {
         state.compact(Math.max(state.compact(), entry.getCompactedRevision()));

@@ -1,6 +1,8 @@
 package dev.kelvin.store.apply;
 
 import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
@@ -12,6 +14,7 @@ import dev.kelvin.store.read.Compares;
 import dev.kelvin.store.read.Ranges;
 import dev.kelvin.store.scan.Source;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -28,6 +31,11 @@ final class Txn {
    */
   private final ArrayDeque<Boolean> path = new ArrayDeque<>();
 
+  /** The operations of the chosen branches that change keys. */
+  private final List<PutRequest> puts = new ArrayList<>();
+
+  private final List<DeleteRangeRequest> deletes = new ArrayList<>();
+
   Txn(Applier applier, boolean wanted) {
     this.applier = applier;
     this.wanted = wanted;
@@ -36,6 +44,9 @@ final class Txn {
   Outcome run(TxnRequest request) {
     decide(request);
     var error = check(request, new ArrayDeque<>(path));
+    if (error == null && !applier.tenants().tenants().isEmpty()) {
+      error = applier.tenants().refusal(puts, deletes);
+    }
     if (error != null) {
       return new Outcome.Failed(error);
     }
@@ -61,9 +72,13 @@ final class Txn {
       var error =
           switch (op.getRequestCase()) {
             case REQUEST_RANGE -> checkRange(applier.state(), op.getRequestRange());
-            case REQUEST_PUT -> applier.checkPut(op.getRequestPut());
+            case REQUEST_PUT -> {
+              puts.add(op.getRequestPut());
+              yield applier.checkPut(op.getRequestPut());
+            }
             case REQUEST_TXN -> check(op.getRequestTxn(), decisions);
             case REQUEST_DELETE_RANGE -> {
+              deletes.add(op.getRequestDeleteRange());
               applier.checkDelete(op.getRequestDeleteRange());
               yield null;
             }

@@ -65,6 +65,7 @@ public final class CommandCodec {
     return switch (kind) {
       case FORMAT -> ofSwitch(payload);
       case MARK, HOLD, REPLAY -> JOURNAL;
+      case TENANT -> AUTHORS;
       case AUTH -> USERS;
       default -> client.isNobody() ? 1 : USERS;
     };

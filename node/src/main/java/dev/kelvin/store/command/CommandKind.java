@@ -45,7 +45,9 @@ public enum CommandKind {
   /** kelvin.history.v1.HoldRequest. */
   HOLD(20),
   /** kelvin.migration.v1.ReplayRequest. */
-  REPLAY(21);
+  REPLAY(21),
+  /** kelvin.tenant.v1.TenantCommand. Needs format version 6. */
+  TENANT(22);
 
   private final int code;
 

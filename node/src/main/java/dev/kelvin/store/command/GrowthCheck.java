@@ -46,7 +46,8 @@ public final class GrowthCheck {
           AUTH,
           FORMAT,
           MARK,
-          HOLD ->
+          HOLD,
+          TENANT ->
           false;
     };
   }

@@ -5,6 +5,7 @@ import dev.kelvin.auth.AuthState;
 import dev.kelvin.proto.etcdfiles.Origin;
 import dev.kelvin.proto.etcdfiles.StoredLease;
 import dev.kelvin.proto.mvccpb.KeyValue;
+import dev.kelvin.proto.tenant.TenantRow;
 import dev.kelvin.store.apply.Alarms;
 import dev.kelvin.store.model.SnapshotContent;
 import dev.kelvin.store.rocks.AuthRow;
@@ -13,6 +14,7 @@ import dev.kelvin.store.rocks.GarbageCollector;
 import dev.kelvin.store.rocks.Meta;
 import dev.kelvin.store.rocks.RowFormat;
 import dev.kelvin.store.rocks.StoreException;
+import dev.kelvin.store.rocks.TenantRows;
 import dev.kelvin.store.scan.RowIterator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -47,6 +49,7 @@ public final class EtcdExport implements SnapshotContent {
   private final RocksIterator events;
   private final Meta meta;
   private final AuthState users;
+  private final List<TenantRow> tenants;
   private final List<byte[]> alarms;
   private final boolean hasCompactedRows;
   private final long bytes;
@@ -76,6 +79,7 @@ public final class EtcdExport implements SnapshotContent {
                   own(new ReadOptions().setFillCache(false).setReadaheadSize(READ_AHEAD_BYTES))));
       meta = Meta.decode(db.get(Meta.ROW));
       users = AuthRow.decode(db.get(AuthRow.KEY));
+      tenants = TenantRows.read(db, own(new ReadOptions()));
       alarms =
           Alarms.decode(db.get(Alarms.ROW)).list().stream()
               .map(alarm -> alarm.toMember().toByteArray())
@@ -179,6 +183,9 @@ public final class EtcdExport implements SnapshotContent {
       for (var alarm : alarms) {
         bolt.bucket(EtcdFile.ALARMS).put(alarm, new byte[0]);
       }
+      for (var row : tenants) {
+        bolt.bucket(EtcdFile.TENANTS).put(row.getTenant().getName(), row.toByteArray());
+      }
       EtcdUsers.write(users, bolt);
       rows.seek(RowFormat.lease(0));
       events.seekToFirst();
@@ -203,6 +210,7 @@ public final class EtcdExport implements SnapshotContent {
                   .setId(lease.id())
                   .setTtl(lease.ttl())
                   .setOwn(lease.own())
+                  .setTenant(lease.tenant())
                   .build());
       leases++;
       rows.next();

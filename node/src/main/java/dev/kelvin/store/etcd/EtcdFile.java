@@ -12,6 +12,7 @@ import dev.kelvin.proto.etcdfiles.StoredLease;
 import dev.kelvin.proto.etcdfiles.StoredMember;
 import dev.kelvin.proto.etcdserverpb.AlarmMember;
 import dev.kelvin.proto.mvccpb.KeyValue;
+import dev.kelvin.proto.tenant.TenantRow;
 import dev.kelvin.store.command.Payloads;
 import dev.kelvin.store.model.Version;
 import io.netty.util.collection.LongObjectHashMap;
@@ -45,6 +46,7 @@ public final class EtcdFile implements AutoCloseable {
   static final String META = "meta";
   static final String ALARMS = "alarm";
   static final String ORIGIN = "kelvin";
+  static final String TENANTS = "kelvinTenants";
   static final String AUTH = "auth";
   static final String USERS = "authUsers";
   static final String ROLES = "authRoles";
@@ -194,6 +196,12 @@ public final class EtcdFile implements AutoCloseable {
 
   public void leases(Consumer<StoredLease> visitor) throws IOException {
     bolt.scan(LEASES, (_, value) -> visitor.accept(StoredLease.parseFrom(value)));
+  }
+
+  List<TenantRow> tenants() throws IOException {
+    var tenants = new ArrayList<TenantRow>();
+    bolt.scan(TENANTS, (_, value) -> tenants.add(TenantRow.parseFrom(value)));
+    return tenants;
   }
 
   public List<AlarmMember> alarms() throws IOException {

@@ -16,6 +16,7 @@ import dev.kelvin.store.rocks.Meta;
 import dev.kelvin.store.rocks.RowBatch;
 import dev.kelvin.store.rocks.RowFormat;
 import dev.kelvin.store.rocks.StoreException;
+import dev.kelvin.store.rocks.TenantRows;
 import dev.kelvin.store.scan.CachedDatabase;
 import dev.kelvin.store.scan.DatabaseSource;
 import java.io.IOException;
@@ -92,6 +93,7 @@ public final class EtcdImport {
             Journals.NONE);
     batch.put(Meta.ROW, meta.encode());
     if (ofKelvin) {
+      file.tenants().forEach(row -> TenantRows.put(batch, row));
       batch.put(
           Alarms.ROW,
           new Alarms(
@@ -151,7 +153,12 @@ public final class EtcdImport {
     batch.put(
         RowFormat.lease(lease.getId()),
         RowFormat.leaseValue(
-            new Lease(lease.getId(), lease.getTtl(), 0, ofKelvin && lease.getOwn())));
+            new Lease(
+                lease.getId(),
+                lease.getTtl(),
+                0,
+                ofKelvin && lease.getOwn(),
+                ofKelvin ? lease.getTenant() : "")));
     write(BATCH_BYTES);
   }
 

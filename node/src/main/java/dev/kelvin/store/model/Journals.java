@@ -13,7 +13,7 @@ public final class Journals {
   /** The first cluster format with a journal. */
   public static final int FORMAT = 2;
 
-  /** The newest cluster format, and the first with authors. */
+  /** The newest cluster format, and the first with authors and tenants. */
   public static final int NEWEST_FORMAT = 3;
 
   private Journals() {}
@@ -28,6 +28,10 @@ public final class Journals {
 
   public static boolean hasAuthors(JournalStateOrBuilder state) {
     return state.getClusterFormat() >= NEWEST_FORMAT;
+  }
+
+  public static boolean hasTenants(JournalStateOrBuilder state) {
+    return hasAuthors(state);
   }
 
   /** Whether the store takes only changes that were made elsewhere. */

@@ -10,14 +10,23 @@ package dev.kelvin.store.model;
  * @param own whether {@link dev.kelvin.store.command.PutWithTtl} granted the lease together with a
  *     key. Such a lease ends when its key is put or deleted. If another key is attached to it in
  *     the meantime, it becomes a normal lease.
+ * @param tenant name of the tenant whose user has granted the lease; empty for none
  */
-public record Lease(long id, long ttl, long remaining, boolean own) {
+public record Lease(long id, long ttl, long remaining, boolean own, String tenant) {
   /** The objects of a lease on the leader, which any voter can become. */
   public static final int HEAP_BYTES = 320;
+
+  public Lease(long id, long ttl, long remaining, boolean own) {
+    this(id, ttl, remaining, own, "");
+  }
 
   /** A normal lease, not one of a key's own. */
   public Lease(long id, long ttl, long remaining) {
     this(id, ttl, remaining, false);
+  }
+
+  public Lease withRemaining(long seconds) {
+    return new Lease(id, ttl, seconds, own, tenant);
   }
 
   /** Minimum time in seconds that a new leader gives the lease. */

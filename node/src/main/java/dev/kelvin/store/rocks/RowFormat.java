@@ -9,6 +9,7 @@ import dev.kelvin.store.model.Version;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
@@ -104,18 +105,26 @@ public final class RowFormat {
   }
 
   public static byte[] leaseValue(Lease lease) {
-    var row = new byte[lease.own() ? 17 : 16];
+    var tenant = lease.tenant().getBytes(StandardCharsets.US_ASCII);
+    var row = new byte[lease.own() || tenant.length > 0 ? 17 + tenant.length : 16];
     LONG.set(row, 0, lease.ttl());
     LONG.set(row, 8, lease.remaining());
-    if (lease.own()) {
-      row[16] = 1;
+    if (row.length > 16) {
+      row[16] = (byte) (lease.own() ? 1 : 0);
+      System.arraycopy(tenant, 0, row, 17, tenant.length);
     }
     return row;
   }
 
   public static Lease lease(byte[] key, byte[] row) {
     return new Lease(
-        (long) LONG.get(key, 1), (long) LONG.get(row, 0), (long) LONG.get(row, 8), row.length > 16);
+        (long) LONG.get(key, 1),
+        (long) LONG.get(row, 0),
+        (long) LONG.get(row, 8),
+        row.length > 16 && row[16] == 1,
+        row.length > 17
+            ? new String(row, 17, row.length - 17, StandardCharsets.US_ASCII).intern()
+            : "");
   }
 
   /** Returns the prefix of the rows for a lease's keys. */

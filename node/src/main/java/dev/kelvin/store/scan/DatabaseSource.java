@@ -2,6 +2,7 @@ package dev.kelvin.store.scan;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.proto.mvccpb.KeyValue;
+import dev.kelvin.proto.tenant.TenantRow;
 import dev.kelvin.store.model.Change;
 import dev.kelvin.store.model.ChangesRead;
 import dev.kelvin.store.model.Journals;
@@ -9,6 +10,7 @@ import dev.kelvin.store.model.Version;
 import dev.kelvin.store.rocks.Meta;
 import dev.kelvin.store.rocks.RowFormat;
 import dev.kelvin.store.rocks.StoreException;
+import dev.kelvin.store.rocks.TenantRows;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -152,6 +154,11 @@ public final class DatabaseSource implements Source, AutoCloseable {
   /** Scans the current keys of a range, if possible without filling the block cache. */
   public Scan once(ByteString from, ByteString end) {
     return meta.indexed() ? now(from, end, false) : scan(from, end, revision());
+  }
+
+  /** Returns the rows of all tenants, sorted by name. */
+  public List<TenantRow> tenants() {
+    return TenantRows.read(db, options);
   }
 
   KeyGaps gaps() {

@@ -4,6 +4,7 @@ import dev.kelvin.auth.RootPassword;
 import dev.kelvin.proto.etcdfiles.Origin;
 import dev.kelvin.proto.history.Provenance;
 import dev.kelvin.proto.journal.JournalState;
+import dev.kelvin.proto.tenant.TenantRow;
 import dev.kelvin.store.apply.OpenStore;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.Journals;
@@ -23,6 +24,7 @@ import dev.kelvin.store.rocks.RowBatch;
 import dev.kelvin.store.rocks.RowFormat;
 import dev.kelvin.store.rocks.StoreConfig;
 import dev.kelvin.store.rocks.StoreException;
+import dev.kelvin.store.rocks.TenantRows;
 import dev.kelvin.store.scan.CachedDatabase;
 import dev.kelvin.store.scan.DatabaseSource;
 import dev.kelvin.store.scan.LeaseRows;
@@ -30,6 +32,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jboss.logging.Logger;
 import org.rocksdb.Env;
 import org.rocksdb.RocksDBException;
 
@@ -49,6 +52,7 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
    */
   public static final Position FOUNDED = new Position(1, 1);
 
+  private static final Logger LOG = Logger.getLogger("kelvin.member");
   private static final int MAX_ANCESTORS = 100;
 
   /**
@@ -167,13 +171,9 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
       database.db().verifyChecksum();
       var meta = Meta.decode(database.get(Meta.ROW));
       var batch = new RowBatch(database.events());
+      var journal = journal(meta, clusterFormat, batch);
       try (var rows = DatabaseSource.latest(database, meta)) {
-        new LeaseRows(rows)
-            .leases(
-                lease ->
-                    batch.put(
-                        RowFormat.lease(lease.id()),
-                        RowFormat.leaseValue(new Lease(lease.id(), lease.ttl(), 0, lease.own()))));
+        takeOverLeasesAndTenants(rows, Journals.hasTenants(journal), batch);
       }
       if (rootHash.isPresent()) {
         var users = RootPassword.apply(AuthRow.decode(database.get(AuthRow.KEY)), rootHash.get());
@@ -181,12 +181,7 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
       }
       var provenance = ProvenanceRow.decode(database.get(ProvenanceRow.KEY));
       batch.put(ProvenanceRow.KEY, provenance(meta.cluster(), provenance).toByteArray());
-      var founded =
-          founded(
-              meta,
-              first,
-              meta.users() || rootHash.isPresent(),
-              journal(meta, clusterFormat, batch));
+      var founded = founded(meta, first, meta.users() || rootHash.isPresent(), journal);
       batch.put(Meta.ROW, founded.encode());
       database.write(batch);
       database.flush();
@@ -201,6 +196,29 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
       throw new BadSnapshotFileException(file + " is damaged: " + e.getMessage(), e);
     } finally {
       database.retire();
+    }
+  }
+
+  private static void takeOverLeasesAndTenants(
+      DatabaseSource rows, boolean withTenants, RowBatch batch) {
+    new LeaseRows(rows)
+        .leases(
+            lease ->
+                batch.put(
+                    RowFormat.lease(lease.id()),
+                    RowFormat.leaseValue(
+                        new Lease(
+                            lease.id(),
+                            lease.ttl(),
+                            0,
+                            lease.own(),
+                            withTenants ? lease.tenant() : ""))));
+    var dropped = withTenants ? List.<TenantRow>of() : rows.tenants();
+    dropped.forEach(row -> batch.delete(TenantRows.key(row.getTenant().getName())));
+    if (!dropped.isEmpty()) {
+      LOG.warnf(
+          "the %d tenants of the snapshot lose their limits, which need cluster format 3; their keys and users stay",
+          dropped.size());
     }
   }
 

@@ -20,7 +20,7 @@ class LeaseQuotaTest {
       node.store.grantLease(id, 60, null);
     }
     return Arrays.stream(CommandKind.values())
-        .filter(kind -> quota.refusal(kind, node.store) != null)
+        .filter(kind -> quota.refusal(kind, node.store, "") != null)
         .sorted(Comparator.comparing(CommandKind::name))
         .toList();
   }

@@ -38,7 +38,6 @@ import dev.kelvin.store.scan.DatabaseSource;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
@@ -278,7 +277,7 @@ class LargeCommandTest {
             new StreamedWrite(
                 database,
                 meta,
-                new LeaseBatch(base, Map.of(), new RowBatch(database.events())),
+                new LeaseBatch(base, new LeaseTable(), new RowBatch(database.events())),
                 new RowBatch(database.events()),
                 1 << 10)) {
       for (int i = 0; i < KEYS / 2; i++) {

@@ -6,7 +6,6 @@ import static dev.kelvin.api.etcd.wire.RequestParser.parseWrite;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kelvin.api.RequestHandler;
 import dev.kelvin.api.call.Exchange;
-import dev.kelvin.api.check.LargeTransactions;
 import dev.kelvin.api.etcd.stream.OpenStreams;
 import dev.kelvin.api.etcd.stream.RangeStreamCall;
 import dev.kelvin.api.etcd.stream.ServerStreamCall;
@@ -32,7 +31,7 @@ public final class KvService {
   private static final String TXN = KVGrpc.getTxnMethod().getFullMethodName();
 
   private final RequestHandler requests;
-  private final LargeTransactions transactions;
+
   private final ResponseEncoder answers;
   private final EventLoops eventLoops;
   private final OpenStreams open;
@@ -40,7 +39,7 @@ public final class KvService {
   public KvService(
       RequestHandler requests, ResponseEncoder answers, EventLoops eventLoops, OpenStreams open) {
     this.requests = requests;
-    transactions = new LargeTransactions(requests.limits(), requests.memory());
+
     this.answers = answers;
     this.eventLoops = eventLoops;
     this.open = open;
@@ -55,7 +54,12 @@ public final class KvService {
         "DeleteRange",
         (in, call) -> parseWrite(DeleteRangeRequest.parser(), in, call, requests::delete),
         "Txn",
-        (in, call) -> transactions.admit(in, call, held -> Call.handle(this::txn, TXN, in, held)),
+        (in, call) ->
+            requests
+                .shares()
+                .of(call)
+                .transactions()
+                .admit(in, call, held -> Call.handle(this::txn, TXN, in, held)),
         "Compact",
         (in, call) -> parseWrite(CompactionRequest.parser(), in, call, requests::compact));
   }

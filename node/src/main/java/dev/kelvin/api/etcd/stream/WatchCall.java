@@ -130,12 +130,10 @@ public final class WatchCall extends ServerCall.Listener<byte[]>
   }
 
   private void createPermitted(dev.kelvin.watch.WatchRequest watch) {
-    boolean fits = stream.fits(watch);
-    trace.watch(range(watch.key(), watch.rangeEnd()), fits ? null : ApiError.TOO_MANY_REQUESTS);
-    if (fits) {
-      stream.create(watch);
-    } else {
-      stream.refuse(Statuses.text(ApiError.TOO_MANY_REQUESTS));
+    var refusal = requests.shares().of(caller).watch(stream, watch);
+    trace.watch(range(watch.key(), watch.rangeEnd()), refusal);
+    if (refusal != null) {
+      stream.refuse(Statuses.text(refusal));
     }
     next();
   }

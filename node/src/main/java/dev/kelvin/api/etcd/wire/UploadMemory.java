@@ -1,9 +1,10 @@
 package dev.kelvin.api.etcd.wire;
 
 import dev.kelvin.error.ApiError;
-import dev.kelvin.memory.MemoryPlan;
+import dev.kelvin.login.Caller;
 import dev.kelvin.memory.MemoryPool;
 import dev.kelvin.memory.Pool;
+import dev.kelvin.memory.Pools;
 import dev.kelvin.memory.Reservation;
 import dev.kelvin.proto.etcdserverpb.LeaseGrpc;
 import dev.kelvin.transport.GrpcFraming;
@@ -27,8 +28,11 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -57,6 +61,7 @@ public final class UploadMemory extends ServerStreamTracer.Factory {
   private static final Pattern ENDLESS = Pattern.compile(".*/(Lock|Campaign|Observe)");
 
   private final MemoryPool requests;
+  private final Function<Supplier<Caller>, Pools> shares;
   private final MemoryPool clients;
   private final Duration patience;
 
@@ -64,14 +69,19 @@ public final class UploadMemory extends ServerStreamTracer.Factory {
   private final Set<AsciiString> paths;
 
   /**
+   * @param shares tells the memory that a client may use
    * @param patience how long a client may pause in the middle of a request
    * @param services services whose methods may take a single request. The methods of all others are
    *     treated as streams.
    */
   public UploadMemory(
-      MemoryPlan memory, Duration patience, Collection<ServerServiceDefinition> services) {
+      Pools memory,
+      Function<Supplier<Caller>, Pools> shares,
+      Duration patience,
+      Collection<ServerServiceDefinition> services) {
     requests = memory.pool(Pool.REQUESTS);
     clients = memory.pool(Pool.CLIENTS);
+    this.shares = shares;
     this.patience = patience;
     paths =
         services.stream()
@@ -88,11 +98,12 @@ public final class UploadMemory extends ServerStreamTracer.Factory {
   }
 
   /** Calls that wait must not keep out those that end their wait. */
-  private Reservation reserveCall(String path, boolean single) {
+  private static Reservation reserveCall(Pools share, String path, boolean single) {
     if (single && !ENDLESS.matcher(path).matches()) {
-      return reserve();
+      return share.pool(Pool.REQUESTS).reserveSmall();
     }
-    return path.equals(RENEWALS) ? clients.reserveUrgent() : clients.reserve();
+    var pool = share.pool(Pool.CLIENTS);
+    return path.equals(RENEWALS) ? pool.reserveUrgent() : pool.reserve();
   }
 
   /** Returns the listener that passes a connection's frames to grpc-java. */
@@ -159,8 +170,14 @@ public final class UploadMemory extends ServerStreamTracer.Factory {
       var path = headers.path();
       // grpc-java refuses a call without a path.
       boolean single = path != null && paths.contains(AsciiString.of(path));
+      var share =
+          shares.apply(
+              () ->
+                  Objects.requireNonNullElseGet(
+                      Callers.withToken(headers),
+                      () -> Callers.withCertificate(context.channel())));
       if (stream.getProperty(calls) == null) {
-        var memory = reserveCall(String.valueOf(path), single);
+        var memory = reserveCall(share, String.valueOf(path), single);
         if (!memory.admit(CALL_BYTES)) {
           call.refuse(ApiError.TOO_MANY_REQUESTS);
           return;
@@ -168,7 +185,7 @@ public final class UploadMemory extends ServerStreamTracer.Factory {
         stream.setProperty(calls, memory);
       }
       if (!end) {
-        var upload = new Upload(context.executor(), call, single);
+        var upload = new Upload(context.executor(), call, single, share);
         stream.setProperty(uploads, upload);
         call.upload(upload);
       }
@@ -227,11 +244,12 @@ public final class UploadMemory extends ServerStreamTracer.Factory {
     /** Length of the requests in bytes, without the overhead of their frames. */
     private long length;
 
-    private final Reservation memory = reserve();
+    private final Reservation memory;
     private long takenBefore;
     private long sentBefore;
 
-    Upload(EventExecutor loop, GrpcStream call, boolean single) {
+    Upload(EventExecutor loop, GrpcStream call, boolean single, Pools share) {
+      memory = share.pool(Pool.REQUESTS).reserveSmall();
       this.call = call;
       this.single = single;
       sentBefore = call.sent();

@@ -76,8 +76,8 @@ public abstract class DirectCallsFixture {
             answers,
             new EventLoops(loops));
     meters.add(streams);
-    var uploads =
-        new UploadMemory(Plans.fixed(MAX_UPLOADS), uploadPatience, List.of(service, streams));
+    var memory = Plans.fixed(MAX_UPLOADS);
+    var uploads = new UploadMemory(memory, _ -> memory, uploadPatience, List.of(service, streams));
     var negotiator =
         DirectCalls.negotiator(
             Map.of(PUT, (request, exchange) -> direct.handle(request, exchange)),

@@ -1,0 +1,113 @@
+package dev.kelvin.api;
+
+import dev.kelvin.api.call.Exchange;
+import dev.kelvin.error.ApiError;
+import dev.kelvin.group.TenantCounting;
+import dev.kelvin.login.Caller;
+import dev.kelvin.proto.tenant.TenantCommand;
+import dev.kelvin.proto.tenant.TenantList;
+import dev.kelvin.proto.tenant.TenantListRequest;
+import dev.kelvin.proto.tenant.TenantUsage;
+import dev.kelvin.runtime.LocalMember;
+import dev.kelvin.runtime.Node;
+import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.model.Effort;
+import dev.kelvin.store.model.Journals;
+import dev.kelvin.store.model.KeyPrefix;
+import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.tenant.Account;
+import dev.kelvin.store.tenant.TenantRules;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Answers the calls for tenants, as {@link RequestHandler} does those for keys. */
+@NullMarked
+public final class TenantRequests {
+  /** Enough for some hundred tenants. A longer list takes more memory afterwards. */
+  private static final int USUAL_LIST_BYTES = 16 << 10;
+
+  private final Node node;
+  private final RequestHandler requests;
+
+  public TenantRequests(Node node, RequestHandler requests) {
+    this.node = node;
+    this.requests = requests;
+  }
+
+  public void change(TenantCommand.Builder request, Exchange exchange) {
+    var command = request.setStepKeys(TenantCounting.STEP_KEYS).build();
+    var fault = TenantRules.ofCommand(command);
+    if (fault != null) {
+      requests.require(command, exchange, () -> exchange.refuse(fault));
+      return;
+    }
+    // No entry of a later format may get into the log of a cluster that has not switched.
+    requests.linearizable(
+        command,
+        exchange,
+        () ->
+            requests.propose(
+                CommandKind.TENANT,
+                command,
+                command.toByteArray(),
+                hasTenants() ? null : ApiError.NO_TENANTS,
+                exchange));
+  }
+
+  private boolean hasTenants() {
+    return node.member()
+        .filter(member -> Journals.hasTenants(member.reader().journal()))
+        .isPresent();
+  }
+
+  public void list(TenantListRequest request, Exchange exchange) {
+    requests.linearizable(
+        request,
+        exchange,
+        () ->
+            requests.reserve(
+                USUAL_LIST_BYTES,
+                exchange,
+                reserved ->
+                    requests
+                        .store(reserved)
+                        .inPool(
+                            Effort.SHORT,
+                            reserved,
+                            _ -> reserved.charge(list(reserved.caller())))));
+  }
+
+  private Outcome list(Caller caller) {
+    var readable = requests.access().rights(caller).readable();
+    var list = TenantList.newBuilder();
+    for (var usage : usage(node.member().orElseThrow())) {
+      var prefix = new KeyPrefix(usage.getTenant().getPrefix());
+      if (readable.contains(prefix.from(), prefix.end())) {
+        list.addTenants(usage);
+      }
+    }
+    return new Outcome.Done(list.build());
+  }
+
+  /** Returns what all tenants use, sorted by name. Reads only memory. */
+  public static List<TenantUsage> usage(LocalMember member) {
+    return member.reader().tenants().all().stream()
+        .sorted(Comparator.comparing(Account::name))
+        .map(account -> usage(account, member))
+        .toList();
+  }
+
+  private static TenantUsage usage(Account account, LocalMember member) {
+    var row = account.row();
+    return TenantUsage.newBuilder()
+        .setTenant(row.getTenant())
+        .setBytes(row.getBytes())
+        .setKeys(row.getKeys())
+        .setLeases(member.reader().leaseCount(account.name()))
+        .setWatches(member.watches().watchers(account.name()))
+        .setCounting(!row.getUncountedKey().isEmpty())
+        .setWrittenBytes(account.writtenBytes())
+        .build();
+  }
+}

@@ -1,0 +1,81 @@
+package dev.kelvin.api;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.MessageLite;
+import dev.kelvin.api.call.Exchange;
+import dev.kelvin.api.call.ForwardingExchange;
+import dev.kelvin.error.ApiError;
+import dev.kelvin.memory.MemoryPool;
+import dev.kelvin.memory.Plans;
+import dev.kelvin.proto.tenant.Tenant;
+import dev.kelvin.proto.tenant.TenantRow;
+import dev.kelvin.store.Feed;
+import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.tenant.Account;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import org.junit.jupiter.api.Test;
+
+class TenantWritesTest {
+  private final AtomicLong nanos = new AtomicLong();
+  private final MemoryPool pool = Plans.pool(1 << 20);
+  private final TenantWrites writes = new TenantWrites(pool, 1 << 20, nanos::get, new LongAdder());
+  private final List<Exchange> inLog = new ArrayList<>();
+
+  private static Account account(long rate) {
+    var tenant =
+        Tenant.newBuilder().setName("a").setPrefix(Feed.bytes("a")).setMaxWriteBytesPerSecond(rate);
+    return new Account(TenantRow.newBuilder().setTenant(tenant).build());
+  }
+
+  private RecordedExchange admit(Account account, MessageLite request) {
+    var exchange = new RecordedExchange(false);
+    writes.admit(account, request, request.getSerializedSize(), exchange, inLog::add);
+    return exchange;
+  }
+
+  private RecordedExchange put(Account account, int bytes) {
+    return admit(account, Feed.put("a", "v".repeat(bytes - 1)));
+  }
+
+  @Test
+  void writesBeyondTheWindowWaitInTheirOrderAndThoseBeyondTheMemoryAreRefused() {
+    var account = account(0);
+    put(account, 400_000);
+    var large = put(account, 400_000);
+    var small = put(account, 10);
+    assertEquals(List.of(ApiError.TOO_MANY_REQUESTS), put(account, 900_000).answers());
+    assertEquals(1, inLog.size());
+
+    inLog.removeFirst().refuse(ApiError.TIMEOUT);
+    var late = put(account, 10);
+    assertEquals(List.of(), inLog);
+    large.gone = true;
+    List.of(large, small, late).forEach(RecordedExchange::runDue);
+    assertEquals(
+        List.of(small, late),
+        inLog.stream().map(write -> ((ForwardingExchange) write).exchange()).toList());
+    assertEquals(0, pool.usedBytes());
+  }
+
+  @Test
+  void theRateCountsWhatAnyMemberHasWrittenAndNeverStopsADeletion() {
+    var account = account(1000);
+    put(account, 600);
+    put(account, 600);
+    assertEquals(1, put(account, 1).answers().size());
+    inLog.forEach(write -> write.done(new Outcome.PutDone(2)));
+    account.publish(account.row(), 1200 + 2300);
+
+    assertEquals(
+        List.of(ApiError.tenantTooFast("a", "its limit is 1000 B a second; try again in 3 s")),
+        put(account, 1).answers());
+    assertEquals(List.of(), admit(account, Feed.delete("a", "b")).answers());
+    nanos.addAndGet(TimeUnit.SECONDS.toNanos(3));
+    assertEquals(List.of(), put(account, 1).answers());
+  }
+}
