@@ -665,8 +665,8 @@ spec:
                     description: Who can connect to the client ports, in the format
                       of from in a NetworkPolicy (kubectl explain networkpolicy.spec.ingress.from).
                       An empty list admits everybody. Without this field, pods of
-                      the same namespace can connect, or everybody if a service for
-                      clients is a NodePort or LoadBalancer.
+                      the same namespace and of tenantNamespaces can connect, or everybody
+                      if a service for clients is a NodePort or LoadBalancer.
                     items:
                       properties:
                         ipBlock:
@@ -2216,6 +2216,76 @@ spec:
                     !(k in self.limits) || !isQuantity(string(self.requests[k])) ||
                     !isQuantity(string(self.limits[k])) || quantity(string(self.requests[k])).compareTo(quantity(string(self.limits[k])))
                     <= 0)'
+              tenantNamespaces:
+                description: Namespaces whose KvTenants can use the cluster. Without
+                  this field there are none, not even the cluster's own. If you remove
+                  an entry, its tenants lose their access, and their keys stay. Needs
+                  auth and cluster format 3.
+                items:
+                  properties:
+                    limits:
+                      description: Highest limits of each of its tenants. They apply
+                        if a KvTenant sets a higher limit, or none.
+                      properties:
+                        bytes:
+                          description: Size of the live keys and their values, for
+                            example 8Gi.
+                          maxLength: 32
+                          type: string
+                          x-kubernetes-validations:
+                          - message: must be a size such as 8Gi, 1.5Gi or 500M, and
+                              above 0; leave it out for no limit
+                            rule: self.matches('^[1-9][0-9]{0,17}$|^[1-9][0-9]{0,5}([.][0-9]{1,3})?([KMGT]i|[kMGT])$')
+                        keys:
+                          description: Number of live keys.
+                          minimum: 1.0
+                          type: integer
+                        leases:
+                          description: Number of leases.
+                          minimum: 1.0
+                          type: integer
+                        watches:
+                          description: Number of watches on each member.
+                          minimum: 1.0
+                          type: integer
+                        writeBytesPerSecond:
+                          description: Size of what is written in a second, for example
+                            1Mi.
+                          maxLength: 32
+                          type: string
+                          x-kubernetes-validations:
+                          - message: must be a size such as 8Gi, 1.5Gi or 500M, and
+                              above 0; leave it out for no limit
+                            rule: self.matches('^[1-9][0-9]{0,17}$|^[1-9][0-9]{0,5}([.][0-9]{1,3})?([KMGT]i|[kMGT])$')
+                      type: object
+                    maxTenants:
+                      description: 'Number of tenants that it can have. Default: any
+                        number.'
+                      maximum: 2.147483647E9
+                      minimum: 1.0
+                      type: integer
+                    name:
+                      description: Name of the namespace.
+                      maxLength: 63
+                      minLength: 1
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      type: string
+                    prefix:
+                      description: Beginning of the prefixes of its KvTenants, for
+                        example /shop/. The namespace can read and change all keys
+                        that begin with it, also those that exist already.
+                      maxLength: 256
+                      minLength: 1
+                      type: string
+                  required:
+                  - name
+                  - prefix
+                  type: object
+                maxItems: 1024
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               tls:
                 description: 'TLS on all ports. An empty object is enough: the operator
                   makes the certificates, renews them, and leaves one for applications
@@ -2315,6 +2385,10 @@ spec:
                 read and write'
               rule: has(self.auth) || !has(self.tls) || !has(self.tls.clientCertificates)
                 || self.tls.clientCertificates != 'None'
+            - message: 'tenantNamespaces needs auth: {} in this spec, or every tenant
+                could read all keys'
+              rule: has(self.auth) || !has(self.tenantNamespaces) || size(self.tenantNamespaces)
+                == 0
             - message: 'an etcd with users needs auth: {} in this spec, or everybody
                 could read its keys here'
               rule: has(self.auth) || !self.?bootstrap.fromEtcd.userSecretName.hasValue()

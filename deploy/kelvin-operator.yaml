@@ -689,8 +689,8 @@ spec:
                     description: Who can connect to the client ports, in the format
                       of from in a NetworkPolicy (kubectl explain networkpolicy.spec.ingress.from).
                       An empty list admits everybody. Without this field, pods of
-                      the same namespace can connect, or everybody if a service for
-                      clients is a NodePort or LoadBalancer.
+                      the same namespace and of tenantNamespaces can connect, or everybody
+                      if a service for clients is a NodePort or LoadBalancer.
                     items:
                       properties:
                         ipBlock:
@@ -2240,6 +2240,76 @@ spec:
                     !(k in self.limits) || !isQuantity(string(self.requests[k])) ||
                     !isQuantity(string(self.limits[k])) || quantity(string(self.requests[k])).compareTo(quantity(string(self.limits[k])))
                     <= 0)'
+              tenantNamespaces:
+                description: Namespaces whose KvTenants can use the cluster. Without
+                  this field there are none, not even the cluster's own. If you remove
+                  an entry, its tenants lose their access, and their keys stay. Needs
+                  auth and cluster format 3.
+                items:
+                  properties:
+                    limits:
+                      description: Highest limits of each of its tenants. They apply
+                        if a KvTenant sets a higher limit, or none.
+                      properties:
+                        bytes:
+                          description: Size of the live keys and their values, for
+                            example 8Gi.
+                          maxLength: 32
+                          type: string
+                          x-kubernetes-validations:
+                          - message: must be a size such as 8Gi, 1.5Gi or 500M, and
+                              above 0; leave it out for no limit
+                            rule: self.matches('^[1-9][0-9]{0,17}$|^[1-9][0-9]{0,5}([.][0-9]{1,3})?([KMGT]i|[kMGT])$')
+                        keys:
+                          description: Number of live keys.
+                          minimum: 1
+                          type: integer
+                        leases:
+                          description: Number of leases.
+                          minimum: 1
+                          type: integer
+                        watches:
+                          description: Number of watches on each member.
+                          minimum: 1
+                          type: integer
+                        writeBytesPerSecond:
+                          description: Size of what is written in a second, for example
+                            1Mi.
+                          maxLength: 32
+                          type: string
+                          x-kubernetes-validations:
+                          - message: must be a size such as 8Gi, 1.5Gi or 500M, and
+                              above 0; leave it out for no limit
+                            rule: self.matches('^[1-9][0-9]{0,17}$|^[1-9][0-9]{0,5}([.][0-9]{1,3})?([KMGT]i|[kMGT])$')
+                      type: object
+                    maxTenants:
+                      description: 'Number of tenants that it can have. Default: any
+                        number.'
+                      maximum: 2147483647
+                      minimum: 1
+                      type: integer
+                    name:
+                      description: Name of the namespace.
+                      maxLength: 63
+                      minLength: 1
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      type: string
+                    prefix:
+                      description: Beginning of the prefixes of its KvTenants, for
+                        example /shop/. The namespace can read and change all keys
+                        that begin with it, also those that exist already.
+                      maxLength: 256
+                      minLength: 1
+                      type: string
+                  required:
+                  - name
+                  - prefix
+                  type: object
+                maxItems: 1024
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               tls:
                 description: 'TLS on all ports. An empty object is enough: the operator
                   makes the certificates, renews them, and leaves one for applications
@@ -2339,6 +2409,10 @@ spec:
                 read and write'
               rule: has(self.auth) || !has(self.tls) || !has(self.tls.clientCertificates)
                 || self.tls.clientCertificates != 'None'
+            - message: 'tenantNamespaces needs auth: {} in this spec, or every tenant
+                could read all keys'
+              rule: has(self.auth) || !has(self.tenantNamespaces) || size(self.tenantNamespaces)
+                == 0
             - message: 'an etcd with users needs auth: {} in this spec, or everybody
                 could read its keys here'
               rule: has(self.auth) || !self.?bootstrap.fromEtcd.userSecretName.hasValue()
@@ -2782,6 +2856,265 @@ spec:
     subresources:
       status: {}
 ---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
+    helm.sh/resource-policy: keep
+  labels:
+    app.kubernetes.io/instance: kelvin-operator
+    app.kubernetes.io/name: kelvin-operator
+    app.kubernetes.io/version: 0.4.0-SNAPSHOT
+  name: kvtenants.kelvin.dev
+spec:
+  group: kelvin.dev
+  names:
+    kind: KvTenant
+    plural: kvtenants
+    singular: kvtenant
+  scope: Namespaced
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: .spec.cluster.name
+      name: Cluster
+      priority: 0
+      type: string
+    - jsonPath: .spec.prefix
+      name: Prefix
+      priority: 0
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="Ready")].status
+      name: Ready
+      priority: 0
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="Ready")].reason
+      name: Reason
+      priority: 0
+      type: string
+    - jsonPath: .status.usage.keys
+      name: Keys
+      priority: 0
+      type: integer
+    - jsonPath: .status.usage.bytes
+      name: Bytes
+      priority: 0
+      type: integer
+    - jsonPath: .status.limits.bytes
+      name: Max-Bytes
+      priority: 0
+      type: string
+    - jsonPath: .metadata.creationTimestamp
+      name: Age
+      priority: 0
+      type: date
+    - jsonPath: .status.secretName
+      name: Secret
+      priority: 1
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="Ready")].message
+      name: Message
+      priority: 1
+      type: string
+    name: v1alpha1
+    schema:
+      openAPIV3Schema:
+        description: A prefix of a KvCluster with limits, a user for it, and a Secret
+          with all that a client needs. The KvCluster must allow this namespace in
+          spec.tenantNamespaces.
+        properties:
+          spec:
+            description: The desired state of the tenant.
+            properties:
+              cluster:
+                description: The KvCluster. Cannot be changed.
+                properties:
+                  name:
+                    description: Name of the KvCluster.
+                    maxLength: 63
+                    minLength: 1
+                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                    type: string
+                  namespace:
+                    description: 'Namespace of the KvCluster. Default: that of the
+                      KvTenant.'
+                    maxLength: 63
+                    minLength: 1
+                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                    type: string
+                required:
+                - name
+                type: object
+                x-kubernetes-validations:
+                - message: 'cluster cannot be changed: create another KvTenant'
+                  rule: self == oldSelf
+              limits:
+                description: Limits of the tenant. The KvCluster can set lower ones.
+                properties:
+                  bytes:
+                    description: Size of the live keys and their values, for example
+                      8Gi.
+                    maxLength: 32
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be a size such as 8Gi, 1.5Gi or 500M, and above
+                        0; leave it out for no limit
+                      rule: self.matches('^[1-9][0-9]{0,17}$|^[1-9][0-9]{0,5}([.][0-9]{1,3})?([KMGT]i|[kMGT])$')
+                  keys:
+                    description: Number of live keys.
+                    minimum: 1
+                    type: integer
+                  leases:
+                    description: Number of leases.
+                    minimum: 1
+                    type: integer
+                  watches:
+                    description: Number of watches on each member.
+                    minimum: 1
+                    type: integer
+                  writeBytesPerSecond:
+                    description: Size of what is written in a second, for example
+                      1Mi.
+                    maxLength: 32
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be a size such as 8Gi, 1.5Gi or 500M, and above
+                        0; leave it out for no limit
+                      rule: self.matches('^[1-9][0-9]{0,17}$|^[1-9][0-9]{0,5}([.][0-9]{1,3})?([KMGT]i|[kMGT])$')
+                type: object
+              prefix:
+                description: Beginning of all keys of the tenant, for example /shop/orders/.
+                  It must begin with the prefix that the KvCluster allows for this
+                  namespace, and must not overlap that of another tenant. Cannot be
+                  changed.
+                maxLength: 256
+                minLength: 1
+                type: string
+                x-kubernetes-validations:
+                - message: 'prefix cannot be changed: create another KvTenant'
+                  rule: self == oldSelf
+              secretName:
+                description: 'Secret that the operator makes for clients. Default:
+                  NAME-tenant. Cannot be changed.'
+                maxLength: 253
+                minLength: 1
+                pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                type: string
+              whenDeleted:
+                default: Retain
+                description: 'What happens to the keys when the KvTenant is deleted:
+                  Retain or Delete.'
+                enum:
+                - Delete
+                - Retain
+                type: string
+            required:
+            - cluster
+            - prefix
+            type: object
+            x-kubernetes-validations:
+            - fieldPath: .secretName
+              message: 'secretName cannot be changed: create another KvTenant'
+              rule: has(self.secretName) == has(oldSelf.secretName) && (!has(self.secretName)
+                || self.secretName == oldSelf.secretName)
+          status:
+            default:
+              conditions:
+              - lastTransitionTime: "1970-01-01T00:00:00Z"
+                message: waits for an operator that watches this namespace
+                reason: Pending
+                status: Unknown
+                type: Ready
+              observedGeneration: -1
+            description: The state of the tenant as last observed.
+            properties:
+              conditions:
+                description: 'Ready: clients can use the Secret. AtRisk: the tenant
+                  uses at least 90 % of its bytes, keys or leases.'
+                items:
+                  properties:
+                    lastTransitionTime:
+                      type: string
+                    message:
+                      type: string
+                    observedGeneration:
+                      type: integer
+                    reason:
+                      type: string
+                    status:
+                      type: string
+                    type:
+                      type: string
+                  type: object
+                type: array
+              limits:
+                description: The limits that apply.
+                properties:
+                  bytes:
+                    description: Size of the live keys and their values, for example
+                      8Gi.
+                    maxLength: 32
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be a size such as 8Gi, 1.5Gi or 500M, and above
+                        0; leave it out for no limit
+                      rule: self.matches('^[1-9][0-9]{0,17}$|^[1-9][0-9]{0,5}([.][0-9]{1,3})?([KMGT]i|[kMGT])$')
+                  keys:
+                    description: Number of live keys.
+                    minimum: 1
+                    type: integer
+                  leases:
+                    description: Number of leases.
+                    minimum: 1
+                    type: integer
+                  watches:
+                    description: Number of watches on each member.
+                    minimum: 1
+                    type: integer
+                  writeBytesPerSecond:
+                    description: Size of what is written in a second, for example
+                      1Mi.
+                    maxLength: 32
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be a size such as 8Gi, 1.5Gi or 500M, and above
+                        0; leave it out for no limit
+                      rule: self.matches('^[1-9][0-9]{0,17}$|^[1-9][0-9]{0,5}([.][0-9]{1,3})?([KMGT]i|[kMGT])$')
+                type: object
+              observedGeneration:
+                description: Generation of the spec that this status describes.
+                type: integer
+              secretName:
+                description: Secret for clients.
+                type: string
+              tenantName:
+                description: Name of the tenant in the cluster, as in its metrics.
+                type: string
+              usage:
+                description: What the tenant uses.
+                properties:
+                  bytes:
+                    description: Size of the live keys and their values.
+                    type: integer
+                  keys:
+                    description: Number of live keys.
+                    type: integer
+                  leases:
+                    description: Number of leases.
+                    type: integer
+                type: object
+            type: object
+        required:
+        - spec
+        type: object
+        x-kubernetes-validations:
+        - message: 'the name of a KvTenant has at most 63 small letters, digits and
+            dashes: its tenant and its user are named after it'
+          rule: self.metadata.name.matches('^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$')
+    served: true
+    storage: true
+    subresources:
+      status: {}
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -2794,7 +3127,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
 - apiGroups: [kelvin.dev]
-  resources: [kvclusters, kvbackups]
+  resources: [kvclusters, kvbackups, kvtenants]
   verbs: [create, delete, deletecollection, patch, update]
 - apiGroups: [kelvin.dev]
   resources: [kvclusters/scale]
@@ -2813,7 +3146,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
 - apiGroups: [kelvin.dev]
-  resources: [kvclusters, kvclusters/scale, kvclusters/status, kvbackups, kvbackups/status]
+  resources: [kvclusters, kvclusters/scale, kvclusters/status, kvbackups, kvbackups/status, kvtenants, kvtenants/status]
   verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -2831,8 +3164,12 @@ rules:
 - apiGroups: [kelvin.dev]
   resources: [kvbackups]
   verbs: [list, create, delete]
+# Patches add and remove their finalizer.
 - apiGroups: [kelvin.dev]
-  resources: [kvclusters/status, kvbackups/status]
+  resources: [kvtenants]
+  verbs: [get, list, watch, patch]
+- apiGroups: [kelvin.dev]
+  resources: [kvclusters/status, kvbackups/status, kvtenants/status]
   verbs: [update]
 # Asked for where owner references that block deletion are checked (OpenShift).
 - apiGroups: [kelvin.dev]

@@ -27,8 +27,12 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 - apiGroups: [kelvin.dev]
   resources: [kvbackups]
   verbs: [list, create, delete]
+# Patches add and remove their finalizer.
 - apiGroups: [kelvin.dev]
-  resources: [kvclusters/status, kvbackups/status]
+  resources: [kvtenants]
+  verbs: [get, list, watch, patch]
+- apiGroups: [kelvin.dev]
+  resources: [kvclusters/status, kvbackups/status, kvtenants/status]
   verbs: [update]
 # Asked for where owner references that block deletion are checked (OpenShift).
 - apiGroups: [kelvin.dev]

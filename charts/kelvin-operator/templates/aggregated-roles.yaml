@@ -10,7 +10,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
 - apiGroups: [kelvin.dev]
-  resources: [kvclusters, kvbackups]
+  resources: [kvclusters, kvbackups, kvtenants]
   verbs: [create, delete, deletecollection, patch, update]
 - apiGroups: [kelvin.dev]
   resources: [kvclusters/scale]
@@ -27,6 +27,6 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
 - apiGroups: [kelvin.dev]
-  resources: [kvclusters, kvclusters/scale, kvclusters/status, kvbackups, kvbackups/status]
+  resources: [kvclusters, kvclusters/scale, kvclusters/status, kvbackups, kvbackups/status, kvtenants, kvtenants/status]
   verbs: [get, list, watch]
 {{- end }}

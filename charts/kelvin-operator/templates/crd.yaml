@@ -1,5 +1,5 @@
 {{- if .Values.crds.install }}
-{{- range list "kvclusters" "kvbackups" }}
+{{- range list "kvclusters" "kvbackups" "kvtenants" }}
 {{- $crd := $.Files.Get (printf "files/%s.kelvin.dev-v1.yml" .) | fromYaml }}
 {{- $_ := set $crd.metadata "annotations" (dict "helm.sh/resource-policy" "keep") }}
 {{- $_ := set $crd.metadata "labels" (include "kelvin-operator.labels" $ | fromYaml) }}

@@ -35,7 +35,7 @@ class ChartsTest {
 
   @Test
   void theOperatorsChartBringsTheGeneratedResourceTypes() {
-    for (var file : List.of(CRD, "kvbackups.kelvin.dev-v1.yml")) {
+    for (var file : List.of(CRD, "kvbackups.kelvin.dev-v1.yml", "kvtenants.kelvin.dev-v1.yml")) {
       assertEquals(
           Project.read("crds/" + file),
           Project.read("charts/kelvin-operator/files/" + file),

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Order(2)
 class LockedClusterIT {
   @RegisterExtension static final Scenario SCENARIO = new Scenario();
+  @RegisterExtension static final Scenario APPLICATION = new Scenario(Kubernetes::get, "-app");
 
   @BeforeAll
   static void operator() {
@@ -93,5 +94,7 @@ class LockedClusterIT {
     cluster.awaitSettled(1);
     assertEquals("/shop/k\nv\n", SCENARIO.kubectl(client + "get /shop/k --user root:new"));
     assertEquals("NoRisk", cluster.status().condition("AtRisk").reason());
+
+    new TenantChecks(SCENARIO, APPLICATION, "production").run("root:new");
   }
 }

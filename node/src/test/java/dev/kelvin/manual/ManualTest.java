@@ -31,7 +31,9 @@ class ManualTest {
             DOCS.resolve("reference/kvcluster.md"),
                 References.fields(ROOT.resolve("crds/kvclusters.kelvin.dev-v1.yml")),
             DOCS.resolve("reference/kvbackup.md"),
-                References.fields(ROOT.resolve("crds/kvbackups.kelvin.dev-v1.yml")));
+                References.fields(ROOT.resolve("crds/kvbackups.kelvin.dev-v1.yml")),
+            DOCS.resolve("reference/kvtenant.md"),
+                References.fields(ROOT.resolve("crds/kvtenants.kelvin.dev-v1.yml")));
     if (Boolean.getBoolean("kelvin.references.rewrite")) {
       for (var page : references.entrySet()) {
         Files.writeString(page.getKey(), page.getValue());

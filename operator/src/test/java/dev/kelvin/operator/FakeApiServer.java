@@ -34,6 +34,11 @@ public final class FakeApiServer implements AutoCloseable {
     }
   }
 
+  static {
+    // Otherwise each answer waits 40 ms between its head and its body.
+    System.setProperty("sun.net.httpserver.nodelay", "true");
+  }
+
   private final HttpServer server;
   private final KubernetesClient client;
   private final Map<String, String> objects = new ConcurrentHashMap<>();
@@ -117,7 +122,9 @@ public final class FakeApiServer implements AutoCloseable {
       reply(exchange, refusal.code, status(refusal.code, refusal.message));
       return;
     }
-    reply(exchange, 200, method.equals("DELETE") ? status(200, "done") : body);
+    // A JSON patch is no object.
+    var written = body.startsWith("[") ? objects.getOrDefault(path, body) : body;
+    reply(exchange, 200, method.equals("DELETE") ? status(200, "done") : written);
   }
 
   private static String status(int code, String message) {

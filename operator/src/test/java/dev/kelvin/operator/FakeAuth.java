@@ -10,10 +10,14 @@ import dev.kelvin.proto.etcdserverpb.AuthEnableResponse;
 import dev.kelvin.proto.etcdserverpb.AuthGrpc.AuthImplBase;
 import dev.kelvin.proto.etcdserverpb.AuthRoleAddRequest;
 import dev.kelvin.proto.etcdserverpb.AuthRoleAddResponse;
+import dev.kelvin.proto.etcdserverpb.AuthRoleDeleteRequest;
+import dev.kelvin.proto.etcdserverpb.AuthRoleDeleteResponse;
 import dev.kelvin.proto.etcdserverpb.AuthRoleGetRequest;
 import dev.kelvin.proto.etcdserverpb.AuthRoleGetResponse;
 import dev.kelvin.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
 import dev.kelvin.proto.etcdserverpb.AuthRoleGrantPermissionResponse;
+import dev.kelvin.proto.etcdserverpb.AuthRoleListRequest;
+import dev.kelvin.proto.etcdserverpb.AuthRoleListResponse;
 import dev.kelvin.proto.etcdserverpb.AuthRoleRevokePermissionRequest;
 import dev.kelvin.proto.etcdserverpb.AuthRoleRevokePermissionResponse;
 import dev.kelvin.proto.etcdserverpb.AuthStatusRequest;
@@ -28,6 +32,8 @@ import dev.kelvin.proto.etcdserverpb.AuthUserGetRequest;
 import dev.kelvin.proto.etcdserverpb.AuthUserGetResponse;
 import dev.kelvin.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.kelvin.proto.etcdserverpb.AuthUserGrantRoleResponse;
+import dev.kelvin.proto.etcdserverpb.AuthUserListRequest;
+import dev.kelvin.proto.etcdserverpb.AuthUserListResponse;
 import dev.kelvin.proto.etcdserverpb.AuthUserRevokeRoleRequest;
 import dev.kelvin.proto.etcdserverpb.AuthUserRevokeRoleResponse;
 import dev.kelvin.proto.etcdserverpb.AuthenticateRequest;
@@ -54,6 +60,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * The part of etcd's service Auth that makes and reads users. The end-to-end tests show whether a
@@ -87,8 +94,15 @@ public final class FakeAuth extends AuthImplBase implements AutoCloseable {
   public final List<String> revocations = new CopyOnWriteArrayList<>();
 
   public FakeAuth() throws IOException {
+    this(UnaryOperator.identity());
+  }
+
+  /** Lets a test add to the server. */
+  public FakeAuth(UnaryOperator<NettyServerBuilder> more) throws IOException {
     server =
-        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        more.apply(
+                NettyServerBuilder.forAddress(
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)))
             .addService(ServerInterceptors.intercept(this, FakeAuth::withCaller))
             .build()
             .start();
@@ -252,6 +266,27 @@ public final class FakeAuth extends AuthImplBase implements AutoCloseable {
           }
           return AuthUserGetResponse.newBuilder().addAllRoles(users.get(q.getName())).build();
         });
+  }
+
+  @Override
+  public void userList(AuthUserListRequest q, StreamObserver<AuthUserListResponse> to) {
+    administer(to, () -> AuthUserListResponse.newBuilder().addAllUsers(users.keySet()).build());
+  }
+
+  @Override
+  public void roleList(AuthRoleListRequest q, StreamObserver<AuthRoleListResponse> to) {
+    administer(to, () -> AuthRoleListResponse.newBuilder().addAllRoles(roles.keySet()).build());
+  }
+
+  @Override
+  public void roleDelete(AuthRoleDeleteRequest q, StreamObserver<AuthRoleDeleteResponse> to) {
+    change(
+        to,
+        () -> {
+          roles.remove(q.getRole());
+          users.values().forEach(held -> held.remove(q.getRole()));
+        },
+        AuthRoleDeleteResponse.getDefaultInstance());
   }
 
   @Override

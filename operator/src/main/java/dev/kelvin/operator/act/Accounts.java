@@ -34,7 +34,7 @@ import java.util.List;
  * Changes the users and roles of a cluster by calls to etcd's service Auth, as the user whose login
  * succeeded when they were read.
  */
-final class Accounts {
+public final class Accounts {
   private static final int PASSWORD_BYTES = 24;
   private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -51,7 +51,7 @@ final class Accounts {
     return Children.password(cluster, user, randomText());
   }
 
-  static String randomText() {
+  public static String randomText() {
     var password = new byte[PASSWORD_BYTES];
     RANDOM.nextBytes(password);
     return Base64.getUrlEncoder().encodeToString(password);

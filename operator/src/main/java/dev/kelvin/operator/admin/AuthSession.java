@@ -6,9 +6,14 @@ import dev.kelvin.proto.etcdserverpb.AuthGrpc.AuthBlockingStub;
 import dev.kelvin.proto.etcdserverpb.AuthStatusRequest;
 import dev.kelvin.proto.etcdserverpb.AuthStatusResponse;
 import dev.kelvin.proto.etcdserverpb.AuthenticateRequest;
+import dev.kelvin.proto.etcdserverpb.KVGrpc;
+import dev.kelvin.proto.etcdserverpb.KVGrpc.KVBlockingStub;
+import dev.kelvin.proto.tenant.TenantsGrpc;
+import dev.kelvin.proto.tenant.TenantsGrpc.TenantsBlockingStub;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.AbstractStub;
 import io.grpc.stub.MetadataUtils;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,7 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * A connection to etcd's service Auth on one node. Each call has a deadline. Not thread-safe.
+ * A connection to etcd's service Auth on one node, and to others of its client port. Each call has
+ * a deadline. Not thread-safe.
  *
  * <p>{@link dev.kelvin.client.Client} cannot be used for this. It connects to the host for which
  * the node has a certificate, and the operator to the address of the pod.
@@ -63,11 +69,23 @@ public final class AuthSession implements AutoCloseable {
     return call(call, deadline);
   }
 
+  public <A> A callTenants(Function<TenantsBlockingStub, A> call) throws AdminException {
+    return call(TenantsGrpc.newBlockingStub(channel), call, deadline);
+  }
+
+  public <A> A callKeys(Function<KVBlockingStub, A> call) throws AdminException {
+    return call(KVGrpc.newBlockingStub(channel), call, deadline);
+  }
+
   private <A> A call(Function<AuthBlockingStub, A> call, Duration limit) throws AdminException {
+    return call(AuthGrpc.newBlockingStub(channel), call, limit);
+  }
+
+  private <S extends AbstractStub<S>, A> A call(S stub, Function<S, A> call, Duration limit)
+      throws AdminException {
     try {
       return call.apply(
-          AuthGrpc.newBlockingStub(channel)
-              .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+          stub.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
               .withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS));
     } catch (StatusRuntimeException e) {
       throw new AdminException(node, e.getStatus());

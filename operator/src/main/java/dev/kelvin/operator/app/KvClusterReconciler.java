@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
@@ -59,6 +60,7 @@ public class KvClusterReconciler implements Reconciler<KvCluster> {
   private final Rounds rounds;
   private final RoundsCheck check;
   private final WaitJobs waits;
+  private final TenantSchedule tenants;
   private final Clock clock = Clock.systemUTC();
   private final Map<ResourceID, Kept> courses = new ConcurrentHashMap<>();
 
@@ -67,13 +69,15 @@ public class KvClusterReconciler implements Reconciler<KvCluster> {
    *
    * @param uid UID of the KvCluster; a later KvCluster with the same name has another one, and
    *     begins a new course
+   * @param noticed for {@link TenantSchedule#notice}
    */
-  private record Kept(String uid, Course course) {}
+  private record Kept(String uid, Course course, AtomicReference<String> noticed) {}
 
-  KvClusterReconciler(Rounds rounds, RoundsCheck check, WaitJobs waits) {
+  KvClusterReconciler(Rounds rounds, RoundsCheck check, WaitJobs waits, TenantSchedule tenants) {
     this.rounds = rounds;
     this.check = check;
     this.waits = waits;
+    this.tenants = tenants;
   }
 
   @Override
@@ -123,9 +127,10 @@ public class KvClusterReconciler implements Reconciler<KvCluster> {
     var uid = cached.getMetadata().getUid();
     var kept = courses.get(id);
     if (kept == null || !kept.uid.equals(uid)) {
-      kept = new Kept(uid, new Course());
+      kept = new Kept(uid, new Course(), new AtomicReference<>(""));
       courses.put(id, kept);
     }
+    tenants.notice(cached, kept.noticed);
     var course = kept.course;
     var children =
         TENDED.stream().flatMap(type -> context.getSecondaryResources(type).stream()).toList();

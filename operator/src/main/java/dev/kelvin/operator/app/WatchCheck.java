@@ -8,6 +8,7 @@ import io.javaoperatorsdk.operator.health.Status;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;
 import org.eclipse.microprofile.health.HealthCheck;
@@ -35,8 +36,11 @@ class WatchCheck implements HealthCheck {
     if (!runtime.isStarted()) {
       return HealthCheckResponse.down("watches");
     }
+    var byController = new HashMap<>(runtime.unhealthyInformerWrappingEventSourceHealthIndicator());
+    // Clusters are also managed without the resource type KvTenant.
+    byController.remove(KvTenantReconciler.NAME);
     var ill =
-        runtime.unhealthyInformerWrappingEventSourceHealthIndicator().values().stream()
+        byController.values().stream()
             .map(Map::values)
             .flatMap(Collection::stream)
             .map(WatchCheck::namespaces)

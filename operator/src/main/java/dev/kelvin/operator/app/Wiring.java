@@ -5,10 +5,13 @@ import dev.kelvin.operator.act.BackupRequests;
 import dev.kelvin.operator.act.Objects;
 import dev.kelvin.operator.act.Upkeep;
 import dev.kelvin.operator.admin.AdminClient;
+import dev.kelvin.operator.children.Names;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.observe.Observer;
 import dev.kelvin.operator.report.Reporter;
 import dev.kelvin.operator.report.Words;
+import dev.kelvin.operator.tenant.Clusters;
+import dev.kelvin.operator.tenant.TenantRounds;
 import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -130,6 +133,19 @@ class Wiring {
 
   @Produces
   @Singleton
+  TenantSchedule tenants(KubernetesClient client, AdminClient admin) {
+    var clusters =
+        new Clusters(
+            client,
+            admin,
+            namespace -> namespaces.map(all -> all.contains(namespace)).orElse(true),
+            Names.CLIENT_PORT);
+    return new TenantSchedule(
+        new TenantRounds(client, clusters, new Reporter(client, hostname), Clock.systemUTC()));
+  }
+
+  @Produces
+  @Singleton
   WaitJobs waits(KubernetesClient client) {
     return new WaitJobs(client);
   }
@@ -144,7 +160,8 @@ class Wiring {
    * Runs before the SDK's own observer of this event, which stops all rounds and then gives up
    * leadership.
    */
-  void ends(@Observes @Priority(1) ShutdownEvent event, HeldLease lease) {
+  void ends(@Observes @Priority(1) ShutdownEvent event, HeldLease lease, TenantSchedule tenants) {
+    tenants.close();
     lease.ending();
   }
 

@@ -16,9 +16,11 @@ import dev.kelvin.operator.crd.PodExtras;
 import dev.kelvin.operator.crd.Protocols;
 import dev.kelvin.operator.crd.Services;
 import dev.kelvin.operator.crd.Storage;
+import dev.kelvin.operator.crd.TenantNamespace;
 import dev.kelvin.operator.crd.Tls;
 import dev.kelvin.operator.facts.Tls.Mode;
 import io.fabric8.kubernetes.api.model.Quantity;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -28,7 +30,7 @@ public final class Effective {
   private static final KvClusterSpec EMPTY =
       new KvClusterSpec(
           null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-          null, null, null, null, null);
+          null, null, null, null, null, null);
   private static final Storage STORAGE =
       new Storage("10Gi", null, null, Storage.AfterUse.Retain, Storage.AfterUse.Retain);
   private static final PodExtras POD =
@@ -150,6 +152,10 @@ public final class Effective {
   /** The users that the spec declares; empty if clients are not to log in. */
   public Optional<Auth> auth() {
     return Optional.ofNullable(spec.auth());
+  }
+
+  public List<TenantNamespace> tenantNamespaces() {
+    return Objects.requireNonNullElse(spec.tenantNamespaces(), List.of());
   }
 
   /** Who may connect. {@code from} is null if the spec does not set it. */

@@ -75,8 +75,8 @@ public final class Policy {
 
   /**
    * Who may connect to the ports for clients; empty for everybody. If the spec does not say it,
-   * these are the pods of the namespace. If a service is meant for clients outside the Kubernetes
-   * cluster, it is everybody.
+   * these are the pods of the namespace, and of those of tenants. If a service is meant for clients
+   * outside the Kubernetes cluster, it is everybody.
    */
   private static List<NetworkPolicyPeer> clients(Effective effective) {
     if (effective.network().from() != null) {
@@ -88,7 +88,17 @@ public final class Policy {
                 && effective.leaderService().type() != Type.ClusterIP);
     return exposed
         ? List.of()
-        : List.of(new NetworkPolicyPeerBuilder().withPodSelector(selector(Map.of())).build());
+        : Stream.concat(
+                Stream.of(
+                    new NetworkPolicyPeerBuilder().withPodSelector(selector(Map.of())).build()),
+                effective.tenantNamespaces().stream().map(entry -> allIn(entry.name())))
+            .toList();
+  }
+
+  private static NetworkPolicyPeer allIn(String namespace) {
+    return new NetworkPolicyPeerBuilder()
+        .withNamespaceSelector(selector(Map.of("kubernetes.io/metadata.name", namespace)))
+        .build();
   }
 
   /**

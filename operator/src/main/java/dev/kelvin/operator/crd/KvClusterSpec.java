@@ -12,6 +12,7 @@ import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.model.annotation.SpecReplicas;
+import java.util.List;
 
 /** The spec of a KvCluster: the desired state of the cluster. */
 @JsonClassDescription(
@@ -32,6 +33,9 @@ import io.fabric8.kubernetes.model.annotation.SpecReplicas;
     value =
         "has(self.auth) || !has(self.tls) || !has(self.tls.clientCertificates) || self.tls.clientCertificates != 'None'",
     message = "tls.clientCertificates: None needs auth, or everybody could read and write")
+@ValidationRule(
+    value = "has(self.auth) || !has(self.tenantNamespaces) || size(self.tenantNamespaces) == 0",
+    message = "tenantNamespaces needs auth: {} in this spec, or every tenant could read all keys")
 @ValidationRule(
     value = "has(self.auth) || !self.?bootstrap.fromEtcd.userSecretName.hasValue()",
     message =
@@ -84,6 +88,10 @@ public record KvClusterSpec(
     @JsonPropertyDescription(
             "Users and their passwords. An empty object is enough: clients then have to log in, and the operator makes a password for the user root and writes it to the Secret NAME-root. If you remove this field, clients no longer have to log in, and the users stay in the cluster. Needs nodes of 0.2.0 or later.")
         Auth auth,
+    @JsonPropertyDescription(
+            "Namespaces whose KvTenants can use the cluster. Without this field there are none, not even the cluster's own. If you remove an entry, its tenants lose their access, and their keys stay. Needs auth and cluster format 3.")
+        @Size(max = 1024)
+        List<TenantNamespace> tenantNamespaces,
     @JsonPropertyDescription("Who can connect to the pods.") Network network,
     @JsonPropertyDescription("How Prometheus collects the metrics of the nodes.") Metrics metrics,
     @JsonPropertyDescription(

@@ -7,6 +7,7 @@ import dev.kelvin.operator.crd.KvClusterStatus.MemberStatus;
 import dev.kelvin.operator.decide.Decision;
 import dev.kelvin.operator.facts.Facts;
 import dev.kelvin.operator.facts.Recorded;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.api.model.events.v1.EventBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -125,8 +126,8 @@ public final class Reporter {
    * @throws KubernetesClientException if the event cannot be written, which does not affect the
    *     cluster
    */
-  public void tell(KvCluster cluster, Story story, Instant now) {
-    var meta = cluster.getMetadata();
+  public void tell(HasMetadata resource, Story story, Instant now) {
+    var meta = resource.getMetadata();
     var event =
         new EventBuilder()
             .withNewMetadata()
@@ -135,8 +136,8 @@ public final class Reporter {
             .endMetadata()
             .withRegarding(
                 new ObjectReferenceBuilder()
-                    .withApiVersion(cluster.getApiVersion())
-                    .withKind(cluster.getKind())
+                    .withApiVersion(resource.getApiVersion())
+                    .withKind(resource.getKind())
                     .withNamespace(meta.getNamespace())
                     .withName(meta.getName())
                     .withUid(Objects.requireNonNull(meta.getUid()))

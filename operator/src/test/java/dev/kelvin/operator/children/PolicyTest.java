@@ -48,6 +48,16 @@ class PolicyTest {
   }
 
   @Test
+  void podsInTheNamespacesOfTenantsAreClientsToo() {
+    var from =
+        ingress("{tenantNamespaces: [{name: app, prefix: /app/}]}", false).getFirst().getFrom();
+    assertEquals(2, from.size());
+    assertEquals(
+        Map.of("kubernetes.io/metadata.name", "app"),
+        from.getLast().getNamespaceSelector().getMatchLabels());
+  }
+
+  @Test
   void clientsArePodsOfTheNamespaceUnlessTheSpecNamesOthers() {
     var own = ingress("{}", false).getFirst();
     assertEquals(

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CrdTest {
   private static final String FILE = "kvclusters.kelvin.dev-v1.yml";
   private static final String BACKUP_FILE = "kvbackups.kelvin.dev-v1.yml";
+  private static final String TENANT_FILE = "kvtenants.kelvin.dev-v1.yml";
   private static final Path GENERATED = Path.of("target/crds");
 
   /** Types of Kubernetes' own, described by {@code kubectl explain pod} and not here. */
@@ -67,12 +68,14 @@ class CrdTest {
             new CRDPostProcessor() {
               @Override
               public HasMetadata process(HasMetadata crd, String version) {
-                return FILE.startsWith(crd.getMetadata().getName())
-                    ? complete(order(crd, KvCluster.class))
-                    : completeBackup(order(crd, KvBackup.class));
+                return switch (crd.getMetadata().getName() + "-v1.yml") {
+                  case FILE -> complete(order(crd, KvCluster.class));
+                  case BACKUP_FILE -> completeBackup(order(crd, KvBackup.class));
+                  default -> completeTenant(order(crd, KvTenant.class));
+                };
               }
             })
-        .customResourceClasses(KvCluster.class, KvBackup.class)
+        .customResourceClasses(KvCluster.class, KvBackup.class, KvTenant.class)
         .generate();
     crd =
         Serialization.unmarshal(
@@ -120,8 +123,9 @@ class CrdTest {
     return status.put("observedGeneration", -1);
   }
 
-  /** No round sees a KvBackup that names the wrong cluster, so its first status has to tell. */
-  private static HasMetadata completeBackup(HasMetadata crd) {
+  /** Describes a resource that needs a spec, and returns the schema of its status. */
+  private static JSONSchemaProps describe(
+      HasMetadata crd, Class<? extends HasMetadata> type, Class<?> specType, Class<?> statusType) {
     var schema =
         ((CustomResourceDefinition) crd)
             .getSpec()
@@ -129,11 +133,33 @@ class CrdTest {
             .getFirst()
             .getSchema()
             .getOpenAPIV3Schema();
-    schema.setDescription(said(KvBackup.class));
+    schema.setDescription(said(type));
     schema.setRequired(List.of("spec"));
-    schema.getProperties().get("spec").setDescription(said(KvBackup.Spec.class));
+    schema.getProperties().get("spec").setDescription(said(specType));
     var status = schema.getProperties().get("status");
-    status.setDescription(said(KvBackup.Status.class));
+    status.setDescription(said(statusType));
+    KubernetesTypes.demand(schema, type);
+    return status;
+  }
+
+  /** No round sees a KvTenant in a namespace that is not watched. */
+  private static HasMetadata completeTenant(HasMetadata crd) {
+    var status = JsonNodeFactory.instance.objectNode().put("observedGeneration", -1);
+    status
+        .putArray("conditions")
+        .addObject()
+        .put("type", "Ready")
+        .put("status", "Unknown")
+        .put("reason", "Pending")
+        .put("message", "waits for an operator that watches this namespace")
+        .put("lastTransitionTime", "1970-01-01T00:00:00Z");
+    describe(crd, KvTenant.class, KvTenant.Spec.class, KvTenant.Status.class).setDefault(status);
+    return crd;
+  }
+
+  /** No round sees a KvBackup that names the wrong cluster, so its first status has to tell. */
+  private static HasMetadata completeBackup(HasMetadata crd) {
+    var status = describe(crd, KvBackup.class, KvBackup.Spec.class, KvBackup.Status.class);
     status.setDefault(
         JsonNodeFactory.instance
             .objectNode()
@@ -141,7 +167,6 @@ class CrdTest {
             .put(
                 "message",
                 "waits for its turn; the KvCluster must run, have spec.backup, and not be paused"));
-    KubernetesTypes.demand(schema, KvBackup.class);
     return crd;
   }
 
@@ -150,7 +175,7 @@ class CrdTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {FILE, BACKUP_FILE})
+  @ValueSource(strings = {FILE, BACKUP_FILE, TENANT_FILE})
   void theCommittedFileIsCurrent(String file) throws IOException {
     var committed = Path.of("..", "crds", file);
     assertTrue(

@@ -69,6 +69,7 @@ final class KubernetesTypes {
           Container.class, "name",
           Volume.class, "name",
           VolumeMount.class, "mountPath",
+          TenantNamespace.class, "name",
           Auth.Role.class, "name",
           Auth.User.class, "name");
 

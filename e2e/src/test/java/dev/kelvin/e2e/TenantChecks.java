@@ -1,0 +1,155 @@
+package dev.kelvin.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
+
+/** KvTenants in an application's namespace, for a cluster with TLS and users in another one. */
+@NullMarked
+final class TenantChecks {
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+  private final Scenario owner;
+  private final Scenario application;
+  private final String name;
+  private final Cluster cluster;
+
+  TenantChecks(Scenario owner, Scenario application, String name) {
+    this.owner = owner;
+    this.application = application;
+    this.name = name;
+    this.cluster = new Cluster(owner, name);
+  }
+
+  /**
+   * @param root NAME:PASSWORD
+   */
+  void run(String root) {
+    var took = Stopwatch.start();
+    application.kubectl(manifest("orders", "prefix: /app/orders/, limits: {bytes: 8Gi, keys: 2}"));
+    awaitReason("orders", "NamespaceNotAllowed");
+    assertEquals("", application.kubectl("get secrets -o name"));
+
+    cluster.patch(
+        """
+        {"tls": {"clientCertificates": "User"}, "tenantNamespaces": [{"name": "%s", "prefix": "/app/"}]}"""
+            .formatted(application.namespace()));
+    invalidSpecsAreRefused();
+    application.kubectl(manifest("greedy", "prefix: /shop/"));
+    application.kubectl(manifest("nested", "prefix: /app/orders/old/"));
+    application.kubectl(manifest("scratch", "prefix: /app/scratch/, whenDeleted: Delete"));
+    awaitReason("orders", "AsSpecified");
+    startPod();
+    cluster.awaitSettled(1);
+    awaitReason("greedy", "PrefixNotAllowed");
+    awaitReason("nested", "PrefixTaken");
+    awaitReason("scratch", "AsSpecified");
+    assertEquals(
+        "secret/orders-tenant\nsecret/scratch-tenant\n",
+        application.kubectl("get secrets -o name"));
+
+    aPodWorksWithTheSecretAlone();
+    assertEquals(0, cluster.kelvin(root, "put /app/scratch/1 v").exit());
+    application.kubectl("delete kvtenant greedy nested scratch --timeout=3m");
+    application.kubectl("wait kvtenant/orders --for=condition=AtRisk --timeout=3m");
+    assertEquals("2", application.kubectl("get kvtenant orders -o jsonpath={.status.usage.keys}"));
+    System.out.println(application.kubectl("get kvtenants"));
+
+    application.kubectl("delete kvtenant orders --cascade=orphan --timeout=3m");
+    assertRefused(inPod("kelvin get ${PREFIX}1"), "authentication failed");
+    assertRefused(
+        inPod("env -u KELVIN_USER -u KELVIN_PASSWORD kelvin get ${PREFIX}1"), "permission denied");
+    assertEquals(
+        "/app/orders/1\nv\n/app/orders/2\nv\n",
+        cluster.kelvin(root, "get /app/ --prefix").output());
+    System.out.println("tenants: " + took);
+  }
+
+  private void invalidSpecsAreRefused() {
+    assertRefused(
+        application.attempt(manifest("orders", "prefix: /app/")), "prefix cannot be changed");
+    assertRefused(
+        application.attempt(manifest("small", "prefix: /app/s/, limits: {bytes: 500m}")),
+        "must be a size such as 8Gi");
+    assertRefused(
+        owner.attempt("patch kv/%s --type merge -p '{\"spec\": {\"auth\": null}}'".formatted(name)),
+        "tenantNamespaces needs auth");
+  }
+
+  private void aPodWorksWithTheSecretAlone() {
+    application.kubectl("wait pod/client --for=condition=Ready --timeout=3m");
+    assertEquals("OK\n", inPod("kelvin put ${PREFIX}1 v").output());
+    // An API server has no password, so its certificate has to name the user.
+    assertEquals(
+        "OK\n", inPod("env -u KELVIN_USER -u KELVIN_PASSWORD kelvin put ${PREFIX}2 v").output());
+    assertRefused(inPod("kelvin put ${PREFIX}3 v"), "tenant");
+    assertRefused(inPod("kelvin get /shop/k"), "permission denied");
+  }
+
+  /** Runs a command with the absolute form of the name in the Secret. */
+  private Shell.Said inPod(String command) {
+    return application.attempt(
+        "exec client -- sh -c '%s --timeout 30s --endpoints ${KELVIN_ENDPOINTS%%:*}.cluster.local.:${KELVIN_ENDPOINTS##*:}'"
+            .formatted(command));
+  }
+
+  private void startPod() {
+    application.kubectl(
+        """
+        apply -f - <<'END'
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: client}
+        spec:
+          automountServiceAccountToken: false
+          terminationGracePeriodSeconds: 1
+          securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
+          containers:
+          - name: client
+            image: %s
+            command: [tail, -f, /dev/null]
+            securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+            env:
+            - {name: KELVIN_ENDPOINTS, valueFrom: {secretKeyRef: {name: orders-tenant, key: endpoints}}}
+            - {name: KELVIN_USER, valueFrom: {secretKeyRef: {name: orders-tenant, key: username}}}
+            - {name: KELVIN_PASSWORD, valueFrom: {secretKeyRef: {name: orders-tenant, key: password}}}
+            - {name: PREFIX, valueFrom: {secretKeyRef: {name: orders-tenant, key: prefix}}}
+            - {name: KELVIN_CACERT, value: /tenant/ca.crt}
+            - {name: KELVIN_CERT, value: /tenant/tls.crt}
+            - {name: KELVIN_KEY, value: /tenant/tls.key}
+            volumeMounts: [{name: tenant, mountPath: /tenant}]
+          volumes: [{name: tenant, secret: {secretName: orders-tenant}}]
+        END
+        """
+            .formatted(Kubernetes.image("node")));
+  }
+
+  private String manifest(String tenant, String spec) {
+    return """
+        apply -f - <<'END'
+        apiVersion: kelvin.dev/v1alpha1
+        kind: KvTenant
+        metadata: {name: %s}
+        spec: {cluster: {name: %s, namespace: %s}, %s}
+        END
+        """
+        .formatted(tenant, name, owner.namespace(), spec);
+  }
+
+  private void awaitReason(String tenant, String reason) {
+    Await.until(
+        "KvTenant %s says %s".formatted(tenant, reason),
+        PATIENCE,
+        () ->
+            application.kubectl(
+                "get kvtenant %s -o jsonpath='{.status.conditions[?(@.type==\"Ready\")]}'"
+                    .formatted(tenant)),
+        condition -> condition.contains('"' + reason + '"'));
+  }
+
+  private static void assertRefused(Shell.Said said, String why) {
+    assertTrue(said.exit() != 0 && said.output().contains(why), said.output());
+  }
+}

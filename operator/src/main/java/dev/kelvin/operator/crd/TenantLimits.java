@@ -1,0 +1,58 @@
+package dev.kelvin.operator.crd;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.fabric8.generator.annotation.Min;
+import io.fabric8.generator.annotation.Size;
+import io.fabric8.generator.annotation.ValidationRule;
+import io.fabric8.kubernetes.api.model.Quantity;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The limits of a tenant. A field that is not set is no limit. */
+@NullMarked
+@JsonInclude(JsonInclude.Include.NON_NULL)
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record TenantLimits(
+    @JsonPropertyDescription("Size of the live keys and their values, for example 8Gi.")
+        @ValidationRule(value = SIZE, message = SIZE_MESSAGE)
+        @Size(max = 32)
+        @Nullable String bytes,
+    @JsonPropertyDescription("Number of live keys.") @Min(1) @Nullable Long keys,
+    @JsonPropertyDescription("Size of what is written in a second, for example 1Mi.")
+        @ValidationRule(value = SIZE, message = SIZE_MESSAGE)
+        @Size(max = 32)
+        @Nullable String writeBytesPerSecond,
+    @JsonPropertyDescription("Number of leases.") @Min(1) @Nullable Long leases,
+    @JsonPropertyDescription("Number of watches on each member.") @Min(1) @Nullable Long watches) {
+  private static final String SIZE =
+      "self.matches('^[1-9][0-9]{0,17}$|^[1-9][0-9]{0,5}([.][0-9]{1,3})?([KMGT]i|[kMGT])$')";
+  private static final String SIZE_MESSAGE =
+      "must be a size such as 8Gi, 1.5Gi or 500M, and above 0; leave it out for no limit";
+
+  public static final TenantLimits NONE = new TenantLimits(null, null, null, null, null);
+
+  /** The lower one of each limit. */
+  public TenantLimits within(TenantLimits ceiling) {
+    return new TenantLimits(
+        lower(bytes, ceiling.bytes, TenantLimits::inBytes),
+        lower(keys, ceiling.keys, Long::longValue),
+        lower(writeBytesPerSecond, ceiling.writeBytesPerSecond, TenantLimits::inBytes),
+        lower(leases, ceiling.leases, Long::longValue),
+        lower(watches, ceiling.watches, Long::longValue));
+  }
+
+  private static <T> @Nullable T lower(
+      @Nullable T one, @Nullable T other, ToLongFunction<T> amount) {
+    return one == null || (other != null && amount.applyAsLong(other) < amount.applyAsLong(one))
+        ? other
+        : one;
+  }
+
+  /** The number of bytes of a size; 0 for none. */
+  public static long inBytes(@Nullable String size) {
+    return size == null ? 0 : Quantity.getAmountInBytes(new Quantity(size)).longValue();
+  }
+}

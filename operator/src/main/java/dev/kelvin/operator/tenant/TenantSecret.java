@@ -1,0 +1,146 @@
+package dev.kelvin.operator.tenant;
+
+import dev.kelvin.operator.act.Accounts;
+import dev.kelvin.operator.certificates.CertificateFiles;
+import dev.kelvin.operator.children.Children;
+import dev.kelvin.operator.children.Effective;
+import dev.kelvin.operator.children.Names;
+import dev.kelvin.operator.crd.KvCluster;
+import dev.kelvin.operator.crd.KvTenant;
+import dev.kelvin.operator.tenant.Obstacle.Reason;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Keeps the Secret of a KvTenant, which is the only record of its password. */
+final class TenantSecret {
+  static final String PASSWORD = "password";
+  private static final String USERNAME = "username";
+  private static final String AUTHORITIES = "ca.crt";
+
+  /** Tells whose Secret it is after a restore that drops owner references. */
+  private static final String LABEL = "kelvin.dev/tenant";
+
+  private TenantSecret() {}
+
+  static String name(KvTenant tenant) {
+    return Objects.requireNonNullElse(
+        tenant.getSpec().secretName(), tenant.getMetadata().getName() + "-tenant");
+  }
+
+  /** Creates or corrects the Secret, and returns the password in it. */
+  static String write(
+      KubernetesClient client,
+      KvTenant tenant,
+      KvCluster cluster,
+      Connection connection,
+      Instant now)
+      throws Obstacle {
+    var secrets = client.secrets().inNamespace(tenant.getMetadata().getNamespace());
+    var present = Optional.ofNullable(secrets.withName(name(tenant)).get());
+    if (present.isPresent() && !isOf(tenant, present.get())) {
+      throw new Obstacle(
+          Reason.SecretTaken,
+          "the Secret %s belongs to somebody else: create the KvTenant with another spec.secretName"
+              .formatted(name(tenant)));
+    }
+    var owner = TenantName.of(tenant);
+    var username = present.flatMap(secret -> text(secret, USERNAME));
+    var password =
+        present
+            .flatMap(secret -> text(secret, PASSWORD))
+            .filter(kept -> username.equals(Optional.of(owner.account(kept))))
+            .orElseGet(Accounts::randomText);
+    var data = new TreeMap<>(files(present, owner.account(password), cluster, connection, now));
+    data.put("endpoints", base64(endpoint(cluster, connection.nodes().isPresent())));
+    data.put("prefix", base64(tenant.getSpec().prefix()));
+    data.put(USERNAME, base64(owner.account(password)));
+    data.put(PASSWORD, base64(password));
+    if (present.isEmpty()) {
+      secrets.resource(build(tenant, data)).create();
+    } else if (!data.equals(present.get().getData())
+        || present.get().getMetadata().getOwnerReferences().isEmpty()) {
+      Patches.set(
+          client,
+          present.get(),
+          Map.of("/data", data, "/metadata/ownerReferences", owners(tenant)));
+    }
+    return password;
+  }
+
+  private static Map<String, String> files(
+      Optional<Secret> present, String user, KvCluster cluster, Connection connection, Instant now)
+      throws Obstacle {
+    if (connection.nodes().isEmpty()) {
+      return Map.of();
+    }
+    var nodes = connection.nodes().get();
+    if (!Effective.of(cluster).ownAuthority()) {
+      return Map.of(AUTHORITIES, Objects.requireNonNull(nodes.data().get(AUTHORITIES)));
+    }
+    return TenantCertificate.of(
+            present.flatMap(CertificateFiles::usable), user, nodes, connection.authority(), now)
+        .data();
+  }
+
+  private static String endpoint(KvCluster cluster, boolean secured) {
+    var names = Children.names(cluster);
+    return "%s://%s.%s.svc:%d"
+        .formatted(
+            secured ? "https" : "http",
+            names.clientService(),
+            names.namespace(),
+            Names.CLIENT_PORT);
+  }
+
+  private static boolean isOf(KvTenant tenant, Secret secret) {
+    var meta = secret.getMetadata();
+    return meta.getOwnerReferences().isEmpty()
+        ? tenant.getMetadata().getName().equals(meta.getLabels().get(LABEL))
+        : meta.getOwnerReferences().stream()
+            .anyMatch(owner -> owner.getUid().equals(tenant.getMetadata().getUid()));
+  }
+
+  private static Secret build(KvTenant tenant, Map<String, String> data) {
+    return new SecretBuilder()
+        .withNewMetadata()
+        .withName(name(tenant))
+        .withNamespace(tenant.getMetadata().getNamespace())
+        .addToLabels(LABEL, tenant.getMetadata().getName())
+        .addToLabels("app.kubernetes.io/managed-by", "kelvin-operator")
+        .withOwnerReferences(owners(tenant))
+        .endMetadata()
+        .withData(data)
+        .build();
+  }
+
+  private static List<OwnerReference> owners(KvTenant tenant) {
+    return List.of(
+        new OwnerReferenceBuilder()
+            .withApiVersion(tenant.getApiVersion())
+            .withKind(tenant.getKind())
+            .withName(tenant.getMetadata().getName())
+            .withUid(tenant.getMetadata().getUid())
+            .withController(true)
+            .build());
+  }
+
+  static Optional<String> text(Secret secret, String key) {
+    return Optional.ofNullable(secret.getData().get(key))
+        .map(value -> new String(Base64.getDecoder().decode(value), StandardCharsets.UTF_8));
+  }
+
+  private static String base64(String text) {
+    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+  }
+}
