@@ -30,6 +30,10 @@ spec:
       name: Degraded
       priority: 0
       type: string
+    - jsonPath: .status.conditions[?(@.type=="Hibernated")].status
+      name: Hibernated
+      priority: 0
+      type: string
     - jsonPath: .status.leader
       name: Leader
       priority: 0
@@ -523,6 +527,11 @@ spec:
                 maximum: 3.0
                 minimum: 1.0
                 type: integer
+              hibernate:
+                description: 'If true, the pods stop and the volumes stay. With spec.backup,
+                  a last snapshot is saved first. Set it to false to wake the cluster.
+                  Default: false.'
+                type: boolean
               image:
                 description: Image to use instead of the default one, for example
                   from your own registry. It cannot be combined with version. A change
@@ -2401,6 +2410,9 @@ spec:
             - message: 'an etcd with TLS needs tls: {} or auth: {} in this spec, or
                 everybody could read its keys here'
               rule: has(self.auth) || has(self.tls) || !self.?bootstrap.fromEtcd.tlsSecretName.hasValue()
+            - message: 'hibernate needs volumes: with storage.ephemeral, the data
+                would end with the pods'
+              rule: '!self.?hibernate.orValue(false) || !self.?storage.ephemeral.hasValue()'
           status:
             default:
               conditions: []
@@ -2497,11 +2509,13 @@ spec:
                 description: ID of the cluster, in hexadecimal.
                 type: string
               conditions:
-                description: 'Ready: the cluster serves and matches its spec. Available:
-                  clients can read and write. Progressing: an operation is in progress.
-                  Degraded: something is wrong; the message says what, and what to
-                  do. Stalled: the operator cannot continue until somebody does something.
-                  AtRisk: the cluster works, but somebody should act soon.'
+                description: 'Ready: the cluster matches its spec, and serves unless
+                  it hibernates. Available: clients can read and write. Progressing:
+                  an operation is in progress. Degraded: something is wrong; the message
+                  says what, and what to do. Stalled: the operator cannot continue
+                  until somebody does something. AtRisk: the cluster works, but somebody
+                  should act soon. Hibernated: the pods are stopped, as spec.hibernate
+                  asks.'
                 items:
                   properties:
                     lastTransitionTime:
@@ -2598,7 +2612,7 @@ spec:
                     type: string
                   kind:
                     description: Found, Replace, ScaleUp, ScaleDown, ResizeVolumes,
-                      Rollout or Recover.
+                      Rollout, Recover or Hibernate.
                     type: string
                   members:
                     description: Number of members that the cluster is to have during

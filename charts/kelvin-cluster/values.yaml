@@ -62,3 +62,4 @@ storage:
 # metrics:
 #   labels: {release: prometheus}
 # paused: true
+# hibernate: true

@@ -18,7 +18,9 @@ groups:
         on their volumes. Only when these are lost for good, spec.recovery goes on with one survivor.
 
   - alert: KelvinClusterUnavailable
-    expr: max by (namespace, name) (kelvin_cluster_condition{type="Available"}) == 0
+    expr: |-
+      max by (namespace, name) (kelvin_cluster_condition{type="Available"}) == 0
+      unless on (namespace, name) kelvin_cluster_condition{type="Hibernated"} == 1
     for: 3m
     labels:
       severity: critical
@@ -200,7 +202,9 @@ groups:
         The conditions say what is wrong and what to do: "kubectl -n {{ $labels.namespace }} describe kv {{ $labels.name }}".
 
   - alert: KelvinBackupFailing
-    expr: max by (namespace, name) (kelvin_cluster_backup_healthy) == 0
+    expr: |-
+      max by (namespace, name) (kelvin_cluster_backup_healthy) == 0
+      unless on (namespace, name) kelvin_cluster_condition{type="Hibernated"} == 1
     for: 10m
     labels:
       severity: critical

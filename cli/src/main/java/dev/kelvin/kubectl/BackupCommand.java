@@ -28,6 +28,7 @@ final class BackupCommand {
               .formatted(cluster.name()));
     }
     cluster.requireUnpaused();
+    cluster.requireAwake();
     var metadata =
         given.has(NAME.name())
             ? Map.of("name", given.text(NAME.name()))

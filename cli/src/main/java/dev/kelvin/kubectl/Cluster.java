@@ -102,6 +102,13 @@ record Cluster(Kubectl kubectl, Tree resource) {
     }
   }
 
+  void requireAwake() {
+    if (resource.is("spec.hibernate")) {
+      throw new FailedException(
+          Exit.FAILURE, name() + " hibernates; set spec.hibernate to false first");
+    }
+  }
+
   void requireUnstalled() {
     if (is("Stalled")) {
       throw new FailedException(

@@ -25,8 +25,10 @@ record ClusterStatus(
   static ClusterStatus of(Cluster cluster, List<Pod> pods) {
     var resource = cluster.resource();
     var problems = new ArrayList<Problem>();
+    boolean hibernated = cluster.is("Hibernated");
     boolean podsAreReady =
-        pods.stream().filter(Pod::isReady).count() >= resource.number("spec.replicas");
+        hibernated
+            || pods.stream().filter(Pod::isReady).count() >= resource.number("spec.replicas");
     if (!cluster.isObserved() || (cluster.is("Ready") && !podsAreReady)) {
       problems.add(
           new Problem(
@@ -42,6 +44,7 @@ record ClusterStatus(
       var message = condition.text("message");
       var bad = type.equals("Available") || type.equals("Ready") ? "False" : "True";
       if (condition.text("status").equals(bad)
+          && !(hibernated && type.equals("Available"))
           && problems.stream().noneMatch(known -> known.message().contains(message))) {
         problems.add(new Problem(condition.text("reason"), message));
       }

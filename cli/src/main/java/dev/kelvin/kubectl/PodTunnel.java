@@ -58,6 +58,7 @@ final class PodTunnel implements Tunnel, AutoCloseable {
                     .thenComparing(pod -> !pod.name().equals(leader)))
             .toList();
     if (pods.isEmpty()) {
+      cluster.requireAwake();
       throw new FailedException(
           Exit.NO_ENDPOINT,
           "%s has no running %s; \"kubectl kelvin status\" shows its pods"

@@ -20,6 +20,7 @@ final class RestartCommand {
   static int run(Given given, Session session, Kubectl kubectl) throws IOException {
     var cluster = Cluster.named(given.parameter(0), kubectl);
     cluster.requireUnpaused();
+    cluster.requireAwake();
     cluster.requireUnstalled();
     if (cluster.losesDataWithItsPod()) {
       throw new FailedException(

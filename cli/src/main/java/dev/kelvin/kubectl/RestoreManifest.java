@@ -68,6 +68,7 @@ final class RestoreManifest {
     var spec = source.resource().at("spec").json().getAsJsonObject().deepCopy();
     spec.remove("recovery");
     spec.remove("paused");
+    spec.remove("hibernate");
     spec.add("bootstrap", Tree.of(Map.of("fromBackup", fromBackup(given, source))).json());
     if (given.has(REPLICAS.name())) {
       spec.addProperty("replicas", given.integer(REPLICAS.name()));

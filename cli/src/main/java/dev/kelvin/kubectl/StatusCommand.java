@@ -37,7 +37,8 @@ final class StatusCommand {
 
   private static String verdict(Cluster cluster, ClusterStatus status) {
     if (status.ready()) {
-      return status.problems().isEmpty() ? "is ready" : "is ready, but needs attention";
+      return (cluster.is("Hibernated") ? "hibernates" : "is ready")
+          + (status.problems().isEmpty() ? "" : ", but needs attention");
     }
     if (!cluster.isObserved() || cluster.is("Ready")) {
       return "is not ready";
@@ -82,7 +83,7 @@ final class StatusCommand {
     table.row(
         "Backup:",
         cluster.has("spec.backup")
-            ? (backup.is("healthy") ? "healthy, " : "not healthy, ") + cell(backup.text("target"))
+            ? backupState(cluster) + ", " + cell(backup.text("target"))
             : "none");
     if (backup.has("restorableTo")) {
       table.row(
@@ -104,6 +105,13 @@ final class StatusCommand {
       table.row("In progress:", cluster.condition("Progressing").text("message"));
     }
     return table;
+  }
+
+  private static String backupState(Tree cluster) {
+    if (cluster.condition("Hibernated").is("status")) {
+      return "stopped";
+    }
+    return cluster.is("status.backup.healthy") ? "healthy" : "not healthy";
   }
 
   private static String point(Tree point) {

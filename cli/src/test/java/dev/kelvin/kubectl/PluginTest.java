@@ -113,6 +113,20 @@ class PluginTest {
   }
 
   @Test
+  void aHibernatedClusterHasNoProblem() throws IOException {
+    answer(
+        DEMO,
+        cluster(
+            "demo",
+            BACKUP + ", hibernate: true",
+            "conditions: [{type: Ready, status: 'True'}, {type: Available, status: 'False'}, {type: Hibernated, status: 'True'}]"));
+    answer("get pods", "{items: []}");
+    run(0, "status demo");
+    assertTrue(out.startsWith("shop/demo hibernates.\n\n"), out);
+    assertHas(out, "stopped");
+  }
+
+  @Test
   void statusDoesNotTrustAnAbsentOperator() throws IOException {
     answer("get pods", pods("old", "False"));
     run(1, "status demo");
@@ -132,6 +146,9 @@ class PluginTest {
       backup demo | tls: {} | 1 | has no spec.backup
       restart demo --timeout soon | | 2 | must be a duration
       restart demo | paused: true | 1 | is paused
+          restart demo | hibernate: true | 1 | set spec.hibernate to false
+          backup demo | hibernate: true, backup: {} | 1 | set spec.hibernate to false
+          ctl demo -- get k | hibernate: true | 1 | set spec.hibernate to false
       restart demo | storage: {ephemeral: Disk} | 1 | would end with its only pod
       restore copy | | 2 | --from CLUSTER
       restore demo --from demo | | 1 | demo exists
@@ -180,7 +197,7 @@ class PluginTest {
         cluster(
             "demo",
             BACKUP
-                + ", tls: {secretName: own}, auth: {}, services: {}, pod: {labels: {a: b}}, recovery: {}, bootstrap: {fromEtcd: {}}",
+                + ", tls: {secretName: own}, auth: {}, services: {}, pod: {labels: {a: b}}, hibernate: true, recovery: {}, bootstrap: {fromEtcd: {}}",
             READY));
     answer("create", cluster("copy", "tls: {}", READY + ", restored: {revision: 9}"));
     answer(COPY + ".next", read("create"));

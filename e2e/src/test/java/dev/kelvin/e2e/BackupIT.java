@@ -120,6 +120,9 @@ class BackupIT {
     OUTSIDE.kubectl("exec versitygw -- rmdir /data/backups");
     credentials(SCENARIO, "right-secret");
     DEMO.awaitSaid("Degraded", "BackupFails", "BucketMissing");
+    DEMO.patch("{\"hibernate\": true}");
+    DEMO.awaitSaid("Stalled", "LastBackupFails", "BucketMissing");
+    DEMO.patch("{\"hibernate\": false}");
     OUTSIDE.kubectl("exec versitygw -- mkdir /data/backups");
     DEMO.awaitSettled(3);
   }

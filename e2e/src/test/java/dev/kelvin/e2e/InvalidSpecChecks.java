@@ -86,6 +86,7 @@ abstract class InvalidSpecChecks {
         "{\"services\": {\"leader\": {\"externalTrafficPolicy\": \"Local\"}}}| externalTrafficPolicy is for services of type NodePort or LoadBalancer",
         "{\"network\": {\"from\": [{}]}}| each entry of network.from has an ipBlock",
         "{\"version\": \"1.0 \"}| spec.version",
+        "{\"hibernate\": true, \"storage\": {\"ephemeral\": \"Disk\"}}| hibernate needs volumes",
         "{\"pod\": {\"serviceAccountName\": \"My Account\"}}| spec.pod.serviceAccountName",
       })
   void invalidSpecsAreRefusedWithAReason(String spec, String reason) {
@@ -164,7 +165,7 @@ abstract class InvalidSpecChecks {
     assertTrue(explained.contains("whenDeleted"), explained);
     var columns = SCENARIO.kubectl("get kv").lines().findFirst().orElse("");
     assertEquals(
-        "NAME READY DESIRED AVAILABLE DEGRADED LEADER VERSION OPERATION AGE",
+        "NAME READY DESIRED AVAILABLE DEGRADED HIBERNATED LEADER VERSION OPERATION AGE",
         columns.strip().replaceAll(" +", " "));
   }
 }

@@ -1,6 +1,8 @@
 package dev.kelvin.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -26,12 +28,17 @@ class OperatorAwayIT {
   @Test
   void anotherOperatorCarriesOutWhatIsWanted() {
     Kubernetes.get().withOperator();
-    cluster.apply("{replicas: 1, storage: {size: 1Gi}, pod: {terminationGracePeriodSeconds: 10}}");
+    SCENARIO.claim("backups");
+    cluster.apply(
+        "{replicas: 1, tls: {}, storage: {size: 1Gi}, pod: {terminationGracePeriodSeconds: 10}, backup: {target: {claimName: backups}, testSchedule: never}}");
     cluster.awaitSettled(1);
-    var checker = Checker.start(SCENARIO, "demo");
+    var checker = Checker.startWithTls(SCENARIO, "demo");
     changesMadeWithoutAnOperatorAreCarriedOutByTheNextOne();
+    System.out.println("an operator goes and comes: " + checker.finish());
+    theClusterSleepsAndWakesWithoutOneVolume();
+    checker = Checker.startWithTls(SCENARIO, "demo");
     aStandbyOperatorTakesOverWithinSeconds();
-    System.out.println("operators come and go: " + checker.finish());
+    System.out.println("another operator takes over: " + checker.finish());
   }
 
   private void changesMadeWithoutAnOperatorAreCarriedOutByTheNextOne() {
@@ -41,7 +48,7 @@ class OperatorAwayIT {
     operator("wait pod -l app.kubernetes.io/name=%s --for=delete --timeout=60s");
 
     SCENARIO.kubectl("scale kv/demo --replicas 3");
-    cluster.etcdctl("get served");
+    kelvin("get served");
     assertEquals(pods, cluster.pods(), "nobody is there to do it");
 
     var took = Stopwatch.start();
@@ -53,8 +60,47 @@ class OperatorAwayIT {
     assertEquals(pods.get("demo-0"), cluster.pods().get("demo-0"));
   }
 
+  private void theClusterSleepsAndWakesWithoutOneVolume() {
+    var took = Stopwatch.start();
+    var before = cluster.status();
+    kelvin("put greeting hello");
+    var data = kelvin("get --prefix ''");
+
+    cluster.patch("{\"hibernate\": true}");
+    cluster.await("its pods stop", status -> status.replicas() < 3);
+    operator("delete pod " + awaitHolder() + " --wait=false");
+    cluster.awaitSaid("Ready", "Hibernated", "sleeps");
+    assertEquals("", SCENARIO.kubectl("get deployment,job,poddisruptionbudget --output name"));
+    var status = cluster.status();
+    assertTrue(
+        status.is("Ready") && status.is("Hibernated") && !status.is("Degraded"), status::toString);
+    System.out.println("asleep after " + took);
+
+    SCENARIO.kubectl("delete pvc data-demo-0");
+    cluster.awaitSaid("AtRisk", "VolumesLost", "data-demo-0");
+    cluster.patch("{\"hibernate\": false}");
+    cluster.awaitSettled(3);
+    assertEquals(before.clusterId(), cluster.status().clusterId());
+    assertNotEquals(before.members().get("demo-0"), cluster.status().members().get("demo-0"));
+    assertEquals(data, kelvin("get --prefix ''"));
+    Await.until(
+        "the first snapshot and the last backup are listed",
+        Duration.ofMinutes(1),
+        () -> SCENARIO.kubectl("get kvbackups --output name"),
+        names -> names.lines().count() >= 2);
+    System.out.println("awake again after " + took);
+  }
+
+  private String kelvin(String arguments) {
+    return SCENARIO.kubectl("exec demo-0 -- kelvin %s --timeout 30s".formatted(arguments));
+  }
+
+  private String awaitHolder() {
+    return Await.until("one is elected", Duration.ofMinutes(1), this::holder, this::isPod);
+  }
+
   private void aStandbyOperatorTakesOverWithinSeconds() {
-    var first = Await.until("one is elected", Duration.ofMinutes(1), this::holder, this::isPod);
+    var first = awaitHolder();
 
     var took = Stopwatch.start();
     operator("delete pod " + first + " --wait=false");

@@ -130,6 +130,9 @@ public final class Actor {
           objects.deletePod(names, ordinal, uid, version);
         }
       }
+      case Step.StopPod(int ordinal, int sizeBefore) ->
+          objects.scale(seen, ordinal, Integer.toString(sizeBefore));
+      case Step.Wake(int size) -> objects.scale(seen, size, null);
       case Step.DeleteClaim(var claim) -> objects.deleteClaim(names, claim);
       case Step.GrowVolume(var claim, long bytes) -> objects.growClaim(names, claim, bytes);
       case Step.RenewStatefulSet _ -> objects.orphanStatefulSet(seen);

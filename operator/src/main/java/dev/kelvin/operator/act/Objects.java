@@ -27,6 +27,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.net.HttpURLConnection;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -178,15 +179,17 @@ public final class Objects {
   }
 
   /**
-   * Restricts the write to the StatefulSet that was read. If the StatefulSet becomes smaller, or
-   * its nodes get another TLS, its version must still be the same. Another replica of the operator
-   * may have made it larger in the meantime, and its new pods may have joined. Or there may be new
-   * pods to which those of this template could not connect. This can happen if the replica lost the
-   * election but still runs.
+   * Restricts the write to the StatefulSet that was read. If the StatefulSet becomes smaller or
+   * hibernates, or its nodes get another TLS, its version must still be the same. Another replica
+   * of the operator may have made it larger in the meantime, and its new pods may have joined. Or
+   * there may be new pods to which those of this template could not connect. This can happen if the
+   * replica lost the election but still runs.
    */
   private static void meanWhatWasSeen(StatefulSet set, StatefulSet seen) {
     set.getMetadata().setUid(seen.getMetadata().getUid());
     if (set.getSpec().getReplicas() < seen.getSpec().getReplicas()
+        || set.getSpec().getReplicas() == 0
+        || seen.getMetadata().getAnnotations().containsKey(Names.HIBERNATION)
         || PodTls.of(set) != PodTls.of(seen)) {
       set.getMetadata().setResourceVersion(seen.getMetadata().getResourceVersion());
     }
@@ -207,6 +210,26 @@ public final class Objects {
         meta.getNamespace(),
         meta.getName(),
         metadata(meta.getUid(), "annotations", annotations));
+  }
+
+  /**
+   * Changes the size of the StatefulSet that was read, together with the mark of a hibernation.
+   *
+   * @param mark null removes it
+   */
+  void scale(Observation seen, int size, String mark) {
+    var meta = seen.statefulSet().getMetadata();
+    var metadata =
+        Map.of(
+            "resourceVersion",
+            meta.getResourceVersion(),
+            "annotations",
+            Collections.singletonMap(Names.HIBERNATION, mark));
+    patch(
+        new StatefulSet(),
+        meta.getNamespace(),
+        meta.getName(),
+        Serialization.asJson(Map.of("metadata", metadata, "spec", Map.of("replicas", size))));
   }
 
   void annotateClaim(Names names, ClaimId claim, Map<String, String> annotations) {

@@ -106,7 +106,9 @@ final class ConditionMetrics {
   }
 
   private double value(OneCluster cluster, Type type) {
-    boolean known = cluster.decided || (type != Type.AVAILABLE && type != Type.AT_RISK);
+    boolean known =
+        cluster.decided
+            || (type != Type.AVAILABLE && type != Type.AT_RISK && type != Type.HIBERNATED);
     return isGone(cluster) || !known ? Double.NaN : cluster.holding.contains(type) ? 1 : 0;
   }
 

@@ -283,7 +283,8 @@ final class Rounds {
       var news = Story.of(seen.cluster().getStatus(), condition);
       news.ifPresent(s -> tell(course, seen.cluster(), s, s.reason() + s.message(), now));
     }
-    if (step instanceof Step.Wait && !facts.wanted().paused()) {
+    boolean stopping = facts.wanted().hibernate() && !decision.holds(Condition.Type.AVAILABLE);
+    if (step instanceof Step.Wait && !facts.wanted().paused() && !stopping) {
       tendBackups(course, where, seen, now);
     }
     return Optional.of(next);

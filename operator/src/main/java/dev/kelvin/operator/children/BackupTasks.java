@@ -45,18 +45,39 @@ public final class BackupTasks {
   public static Job save(TaskBuilder builder, Backup backup, KvBackup request) {
     var job =
         (Job)
-            builder
-                .job(
+            snapshot(
+                    builder,
+                    backup,
                     "kvbackup-" + request.getMetadata().getUid(),
-                    "save",
-                    writing("save", backup).option("result-file", RESULT),
                     TaskBuilder.OnFailure.STOP)
                 .object();
     job.getMetadata().setOwnerReferences(new ArrayList<>());
     job.addOwnerReference(request);
+    return job;
+  }
+
+  /** The Job that takes the last snapshot before a hibernation. It tries until it succeeds. */
+  public static TaskObject last(TaskBuilder builder, Backup backup) {
+    var job =
+        snapshot(
+            builder, backup, builder.names().task(Task.HIBERNATE), TaskBuilder.OnFailure.REPEAT);
+    // The Job of an earlier hibernation must not count for this one.
+    job.object()
+        .getMetadata()
+        .getAnnotations()
+        .merge(
+            Names.CHILDREN, "-" + builder.cluster().getMetadata().getGeneration(), String::concat);
+    return job;
+  }
+
+  private static TaskObject snapshot(
+      TaskBuilder builder, Backup backup, String name, TaskBuilder.OnFailure onFailure) {
+    var job =
+        builder.job(name, "save", writing("save", backup).option("result-file", RESULT), onFailure);
     if (backup.target().claimName() != null) {
       // Most volumes can be mounted on only one machine at a time.
-      job.getSpec()
+      ((Job) job.object())
+          .getSpec()
           .getTemplate()
           .getSpec()
           .getAffinity()

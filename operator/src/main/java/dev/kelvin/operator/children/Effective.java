@@ -64,6 +64,10 @@ public final class Effective {
     return Boolean.TRUE.equals(spec.paused());
   }
 
+  public boolean hibernate() {
+    return Boolean.TRUE.equals(spec.hibernate());
+  }
+
   public Storage storage() {
     var s = Objects.requireNonNullElse(spec.storage(), STORAGE);
     return new Storage(

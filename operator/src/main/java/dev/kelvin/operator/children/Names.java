@@ -39,6 +39,9 @@ public record Names(String cluster, String namespace) {
   /** Annotation of the StatefulSet: the last recovery that the spec asked for. */
   public static final String RECOVERY = "kelvin.dev/recovery";
 
+  /** Annotation of the StatefulSet of a hibernating cluster: its size before. */
+  public static final String HIBERNATION = "kelvin.dev/hibernation";
+
   /** Annotation of a Secret with a certificate: digest of what the certificate was made from. */
   public static final String ORIGIN = "kelvin.dev/origin";
 

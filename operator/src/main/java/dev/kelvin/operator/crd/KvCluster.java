@@ -44,6 +44,9 @@ import java.util.stream.Collectors;
 @AdditionalPrinterColumn(
     name = "Degraded",
     jsonPath = ".status.conditions[?(@.type==\"Degraded\")].status")
+@AdditionalPrinterColumn(
+    name = "Hibernated",
+    jsonPath = ".status.conditions[?(@.type==\"Hibernated\")].status")
 @AdditionalPrinterColumn(name = "Leader", jsonPath = ".status.leader")
 @AdditionalPrinterColumn(name = "Version", jsonPath = ".status.version")
 @AdditionalPrinterColumn(name = "Operation", jsonPath = ".status.operation.kind")

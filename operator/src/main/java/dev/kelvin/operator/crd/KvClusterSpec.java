@@ -51,6 +51,9 @@ import java.util.List;
     value = "has(self.auth) || has(self.tls) || !self.?bootstrap.fromEtcd.tlsSecretName.hasValue()",
     message =
         "an etcd with TLS needs tls: {} or auth: {} in this spec, or everybody could read its keys here")
+@ValidationRule(
+    value = "!self.?hibernate.orValue(false) || !self.?storage.ephemeral.hasValue()",
+    message = "hibernate needs volumes: with storage.ephemeral, the data would end with the pods")
 public record KvClusterSpec(
     @JsonPropertyDescription(
             "Number of members: 1, 3, 5 or 7. A cluster of 3 tolerates the loss of one member, a cluster of 5 of two, and a cluster of 7 of three. You can change the number at any time, also with kubectl scale.")
@@ -101,6 +104,9 @@ public record KvClusterSpec(
             "If true, the operator changes nothing and only updates the status. The cluster continues to serve.")
         @Default("false")
         Boolean paused,
+    @JsonPropertyDescription(
+            "If true, the pods stop and the volumes stay. With spec.backup, a last snapshot is saved first. Set it to false to wake the cluster. Default: false.")
+        Boolean hibernate,
     @JsonPropertyDescription(
             "Where the first data of the cluster comes from. Without this field, it starts empty. Once it has the data, this field has no effect.")
         Bootstrap bootstrap,

@@ -19,7 +19,7 @@ public record KvClusterStatus(
     @JsonPropertyDescription("Generation of the spec that this status describes.")
         Long observedGeneration,
     @JsonPropertyDescription(
-            "Ready: the cluster serves and matches its spec. Available: clients can read and write. Progressing: an operation is in progress. Degraded: something is wrong; the message says what, and what to do. Stalled: the operator cannot continue until somebody does something. AtRisk: the cluster works, but somebody should act soon.")
+            "Ready: the cluster matches its spec, and serves unless it hibernates. Available: clients can read and write. Progressing: an operation is in progress. Degraded: something is wrong; the message says what, and what to do. Stalled: the operator cannot continue until somebody does something. AtRisk: the cluster works, but somebody should act soon. Hibernated: the pods are stopped, as spec.hibernate asks.")
         List<Condition> conditions,
     @JsonPropertyDescription("Number of pods of the StatefulSet.") @StatusReplicas Integer replicas,
     @JsonPropertyDescription("Number of healthy voters.") Integer readyReplicas,
@@ -78,7 +78,7 @@ public record KvClusterStatus(
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record OperationStatus(
       @JsonPropertyDescription(
-              "Found, Replace, ScaleUp, ScaleDown, ResizeVolumes, Rollout or Recover.")
+              "Found, Replace, ScaleUp, ScaleDown, ResizeVolumes, Rollout, Recover or Hibernate.")
           String kind,
       @JsonPropertyDescription("Goal of the operation.") String target,
       @JsonPropertyDescription(

@@ -7,7 +7,10 @@ import dev.kelvin.operator.facts.StatefulSet;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Creates the StatefulSet and keeps it up to date. It always has a pod for every member. */
+/**
+ * Creates the StatefulSet and keeps it up to date. It has a pod for every member, unless the
+ * cluster hibernates.
+ */
 final class Children implements Concern {
   /**
    * Waits until all other child objects are written, so that the cluster is not reported as ready
@@ -56,18 +59,26 @@ final class Children implements Concern {
    * snapshot may be available on only one Kubernetes node.
    */
   static int size(View view) {
+    if (Hibernation.hasBegun(view)) {
+      return Hibernation.size(view);
+    }
     int least =
         FoundingOnce.showsSnapshot(view) ? 1 : Math.max(view.goal(), view.highestMember() + 1);
     if (view.leader().isPresent()) {
       return least;
     }
     return Math.max(
-        least, view.facts().statefulSet().map(StatefulSet::replicas).orElseGet(() -> traces(view)));
+        least,
+        view.facts()
+            .statefulSet()
+            .map(StatefulSet::replicas)
+            .filter(pods -> pods > 0)
+            .orElseGet(() -> traces(view)));
   }
 
   /**
-   * The size for a StatefulSet that was deleted: enough for every pod, and for every volume claim
-   * that may have data.
+   * The size for a StatefulSet that was deleted or is empty: enough for every pod, and for every
+   * volume claim that may have data.
    */
   private static int traces(View view) {
     var pods = view.facts().pods().stream().map(Pod::ordinal);
@@ -84,6 +95,9 @@ final class Children implements Concern {
    * voter, because it may be one.
    */
   static int budget(View view) {
+    if (Hibernation.hasBegun(view)) {
+      return 0;
+    }
     int pods = view.leader().isPresent() ? 0 : size(view);
     int voters = Math.max(Math.max(view.voters().size(), view.goal()), pods);
     // A drain would take the only volume with it.

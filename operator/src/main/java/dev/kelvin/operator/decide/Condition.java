@@ -31,7 +31,12 @@ public record Condition(Type type, boolean holds, String reason, String message)
 
   /** With these reasons, the condition Degraded reports that data is in danger. */
   public static final Set<String> DATA_TROUBLES =
-      Set.of(Repair.DAMAGED, Volumes.BEING_DELETED, BackingUp.FAILS, BackingUp.RESTORE_FAILS);
+      Set.of(
+          Repair.DAMAGED,
+          Volumes.BEING_DELETED,
+          BackingUp.FAILS,
+          BackingUp.RESTORE_FAILS,
+          LastBackup.FAILS);
 
   public enum Type {
     READY("Ready"),
@@ -39,7 +44,8 @@ public record Condition(Type type, boolean holds, String reason, String message)
     PROGRESSING("Progressing"),
     DEGRADED("Degraded"),
     STALLED("Stalled"),
-    AT_RISK("AtRisk");
+    AT_RISK("AtRisk"),
+    HIBERNATED("Hibernated");
 
     private final String word;
 

@@ -33,6 +33,7 @@ final class Conditions {
           UnusedSnapshot.REASON,
           Migrating.CUTOVER_FAILED,
           Migrating.STOPPED,
+          LastBackup.FAILS,
           Certification.UNUSABLE,
           Authentication.PASSWORD_MISSING,
           Authentication.LOGIN_REFUSED);
@@ -45,18 +46,29 @@ final class Conditions {
    * @param done whether the cluster matches its spec
    */
   static List<Condition> of(View view, Step step, boolean done) {
-    var available = available(view);
+    boolean stopped = Hibernation.hasBegun(view);
+    var available = stopped ? Hibernation.unavailable(view) : available(view);
     var stalled = stalled(view, step);
     var progressing = progressing(view, step, stalled);
-    var degraded = degraded(view, step);
+    var degraded = stopped ? degradedWhileStopped(stalled) : degraded(view, step);
     var risk = Risks.of(view);
     return List.of(
-        ready(done, available, progressing, degraded, stalled, risk),
+        stopped && done && !stalled.holds()
+            ? new Condition(Type.READY, true, available.reason(), available.message())
+            : ready(done, available, progressing, degraded, stalled, risk),
         available,
         progressing,
         degraded,
         stalled,
-        risk);
+        risk,
+        Hibernation.condition(view, step));
+  }
+
+  /** Members and backups are away on purpose. */
+  private static Condition degradedWhileStopped(Condition stalled) {
+    return stalled.holds()
+        ? new Condition(Type.DEGRADED, true, stalled.reason(), stalled.message())
+        : new Condition(Type.DEGRADED, false, "AllWell", "no trouble is known");
   }
 
   /**

@@ -16,6 +16,7 @@ import java.util.Optional;
  *   <li>{@link Adoption}: adopts a cluster that was founded earlier.
  *   <li>{@link Certification}: makes and renews the certificates if the spec asks for TLS.
  *   <li>{@link Children}: creates the StatefulSet, with a pod for every member.
+ *   <li>{@link Hibernation}: stops the remaining pods of a hibernating cluster, or wakes it.
  *   <li>{@link BrokenPods}: replaces pods with an older template that do not work.
  *   <li>{@link QuorumRecovery}: recovers from a lost quorum if the spec asks for it.
  *   <li>{@link Repair#IMPOSSIBLE}: waits while too many members are damaged.
@@ -25,6 +26,7 @@ import java.util.Optional;
  *   <li>{@link Authentication}: makes users as the spec declares them, and has clients log in.
  *   <li>{@link Migrating}: starts and deletes the tasks of a migration from etcd.
  *   <li>{@link BackingUp}: starts and deletes the writer of backups.
+ *   <li>{@link LastBackup#LEFT}: deletes the Job of a hibernation that does not take place now.
  *   <li>{@link Repair}: removes a damaged member, and has its data set aside.
  *   <li>{@link Membership}: makes every pod below the goal a voter.
  *   <li>{@link Migrating#CUTTING_OVER}: waits while a cutover runs.
@@ -32,6 +34,7 @@ import java.util.Optional;
  *   <li>{@link LeftClaims}: deletes the volume claims of removed members if the spec asks for it.
  *   <li>{@link Volumes}: changes the size of the volumes.
  *   <li>{@link Rollout}: replaces pods with an older template one at a time, the leader's pod last.
+ *   <li>{@link Hibernation#BEGINS}: has the last backup taken, and stops the first pod.
  *   <li>{@link Readiness}: waits until every pod is ready.
  *   <li>{@link Volumes#OWNED}: waits until the owners of the volume claims match the spec.
  *   <li>{@link Certification#MISSING}: waits for the certificates if there are none.
@@ -52,6 +55,7 @@ public final class Decide {
           new Adoption(),
           new Certification(),
           new Children(),
+          new Hibernation(),
           new BrokenPods(),
           new QuorumRecovery(),
           Repair.IMPOSSIBLE,
@@ -61,6 +65,7 @@ public final class Decide {
           new Authentication(),
           new Migrating(),
           new BackingUp(),
+          LastBackup.LEFT,
           new Repair(),
           new Membership(),
           Migrating.CUTTING_OVER,
@@ -68,6 +73,7 @@ public final class Decide {
           new LeftClaims(),
           whileInFlight(Kind.RESIZE, new Volumes()),
           whileInFlight(Kind.ROLLOUT, new Rollout()),
+          whileInFlight(Kind.HIBERNATE, Hibernation.BEGINS),
           new Readiness(),
           Volumes.OWNED,
           Certification.MISSING,
@@ -101,11 +107,13 @@ public final class Decide {
     view.operation(paused ? facts.recorded().operation() : Operations.inFlight(view));
     var next = next(view);
     var step = paused ? PAUSED : next;
+    boolean done =
+        next == AS_SPECIFIED || isWait(next, UPGRADE_WAITS) || isWait(next, Hibernation.ASLEEP);
     return new Decision(
         step,
         Children.budget(view),
         view.operation(),
-        Conditions.of(view, step, next == AS_SPECIFIED || isWait(next, UPGRADE_WAITS)),
+        Conditions.of(view, step, done),
         Summary.of(view));
   }
 

@@ -18,7 +18,8 @@ public record Decision(
     List<Condition> conditions,
     Summary summary) {
   /** The reasons to wait of a cluster that has nothing to do. */
-  private static final Set<String> AT_REST = Set.of("AsSpecified", "Paused", Decide.UPGRADE_WAITS);
+  private static final Set<String> AT_REST =
+      Set.of("AsSpecified", "Paused", Decide.UPGRADE_WAITS, Hibernation.ASLEEP);
 
   public Decision {
     conditions = List.copyOf(conditions);

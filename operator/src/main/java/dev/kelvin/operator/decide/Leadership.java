@@ -51,7 +51,7 @@ final class Leadership implements Concern {
   }
 
   /** A leader that is short of disk space would transfer leadership back. */
-  private static boolean canLead(View view, Member voter) {
+  static boolean canLead(View view, Member voter) {
     return view.podOf(voter)
         .filter(p -> p.ready() && !p.deleting())
         .flatMap(Pod::node)

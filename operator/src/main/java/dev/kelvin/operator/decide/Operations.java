@@ -5,6 +5,8 @@ import dev.kelvin.operator.facts.Operation.Kind;
 import dev.kelvin.operator.facts.Pod;
 import dev.kelvin.operator.facts.Recovery;
 import dev.kelvin.operator.facts.StatefulSet;
+import dev.kelvin.operator.facts.Task;
+import dev.kelvin.operator.facts.TaskRun;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
@@ -25,7 +27,11 @@ final class Operations {
   private Operations() {}
 
   static Optional<Operation> inFlight(View view) {
-    var known = view.facts().recorded().operation().filter(o -> !needsMoreMembers(view, o));
+    var known =
+        view.facts()
+            .recorded()
+            .operation()
+            .filter(o -> !needsMoreMembers(view, o) && !givesWay(view, o));
     // During a rolling update or a change of the volume size, the number of members stays the same.
     int size =
         known
@@ -38,6 +44,11 @@ final class Operations {
         return known.map(o -> forward(view, o, size));
       }
     }
+    return first(view);
+  }
+
+  /** Begins the first operation that is needed. */
+  private static Optional<Operation> first(View view) {
     for (var kind : Kind.values()) {
       int wanted = view.wanted().replicas();
       // Without a leader it is not certain who the members are. No operation begins then that keeps
@@ -51,6 +62,12 @@ final class Operations {
       }
     }
     return Optional.empty();
+  }
+
+  /** A hibernation can wait long for its backup, so it holds up no other operation. */
+  private static boolean givesWay(View view, Operation operation) {
+    return operation.kind() == Kind.HIBERNATE
+        && first(view).filter(o -> o.kind() != Kind.HIBERNATE).isPresent();
   }
 
   /** The only member cannot be replaced without its data, so a scale-up goes first. */
@@ -78,7 +95,9 @@ final class Operations {
   private static Operation forward(View view, Operation known, int members) {
     var progress = progress(view, known.kind(), members);
     boolean moved =
-        !progress.equals(known.progress()) || view.facts().tasks().backups().restoring();
+        !progress.equals(known.progress())
+            || view.facts().tasks().backups().restoring()
+            || isBackingUp(view);
     var deadline = (moved ? view.now() : view.facts().since()).plus(PATIENCE);
     return new Operation(
         known.kind(),
@@ -89,12 +108,21 @@ final class Operations {
         deadline.isAfter(known.deadline()) ? deadline : known.deadline());
   }
 
+  private static boolean isBackingUp(View view) {
+    var tasks = view.facts().tasks();
+    return tasks.is(Task.HIBERNATE, TaskRun.State.RUNNING)
+        && tasks.trouble(Task.HIBERNATE).isEmpty();
+  }
+
   /**
    * What an operation of this kind has to reach; empty if there is nothing to do. While no member
    * answers, no operation on members begins, and one that is in progress continues.
    */
   private static Optional<String> target(
       View view, Kind kind, int members, Optional<Operation> known) {
+    if (kind != Kind.HIBERNATE && Hibernation.hasBegun(view)) {
+      return Optional.empty();
+    }
     return switch (kind) {
       case RECOVER ->
           view.recovery()
@@ -121,6 +149,10 @@ final class Operations {
               ? Optional.of("volumes of %d bytes".formatted(view.wanted().volumeBytes()))
               : Optional.empty();
       case ROLLOUT -> rollout(view, members, known);
+      case HIBERNATE ->
+          view.wanted().hibernate() && !Hibernation.isAsleep(view)
+              ? Optional.of("no pods")
+              : Optional.empty();
     };
   }
 
@@ -186,6 +218,7 @@ final class Operations {
     return switch (kind) {
       case RECOVER -> view.founding().map(f -> View.hex(f.clusterId())).orElse("");
       case FOUND -> view.founding().isPresent() ? "recorded" : "pods start";
+      case HIBERNATE -> view.facts().pods().size() + " pods left";
       case REPLACE, SCALE_UP, SCALE_DOWN ->
           view.members().stream()
               .sorted(Comparator.comparingInt(m -> m.ordinal()))

@@ -31,9 +31,9 @@ final class QuorumRecovery implements Concern {
   private static final Duration SILENCE = Duration.ofSeconds(5);
 
   /**
-   * For this time after a KvCluster was created, no recovery begins. The spec of a KvCluster that
-   * was created again may still ask for an earlier recovery, and its pods do not start at the same
-   * moment.
+   * For this time after a KvCluster was created or woken, no recovery begins. The spec of a
+   * KvCluster that was created again may still ask for an earlier recovery, and its pods do not
+   * start at the same moment.
    */
   private static final Duration START = Duration.ofMinutes(1);
 
@@ -124,7 +124,7 @@ final class QuorumRecovery implements Concern {
           new Step.RecordRecovery(
               new Recovery(name, Outcome.REFUSED, ordinal, 0, view.cluster(), view.cluster())));
     }
-    if (view.now().isBefore(view.facts().created().plus(START))) {
+    if (view.now().isBefore(view.facts().started().plus(START))) {
       return View.wait(WAITS, "recovery %s waits: other members may still be starting", name);
     }
     if (view.ours().anyMatch(QuorumRecovery::hearsLeader)) {

@@ -167,6 +167,19 @@ public sealed interface Step {
    */
   record DeletePod(int ordinal, String uid, String version, String why) implements Step {}
 
+  /**
+   * Makes the StatefulSet one pod smaller, and marks it as hibernating. It must be as it was read.
+   *
+   * @param ordinal of the pod that stops, which is the new size
+   * @param sizeBefore number of pods before the hibernation
+   */
+  record StopPod(int ordinal, int sizeBefore) implements Step {}
+
+  /**
+   * Gives a hibernating StatefulSet its pods back, and removes the mark. It must be as it was read.
+   */
+  record Wake(int size) implements Step {}
+
   /** Deletes the volume claim of a member that was removed because the cluster was scaled down. */
   record DeleteClaim(ClaimId claim) implements Step {}
 

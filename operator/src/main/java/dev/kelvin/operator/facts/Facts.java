@@ -19,7 +19,7 @@ import java.util.Optional;
  *     nothing
  * @param since since when the operator has handled the cluster without a break. A break is a
  *     restart of the operator, or a time in which the cluster was paused.
- * @param created when the KvCluster was created
+ * @param started when the KvCluster was created, or when its last hibernation ended
  * @param tls the TLS of the cluster
  * @param auth the users of the cluster
  * @param freshId a random number that is not 0 and was never used before. A step that creates a
@@ -35,7 +35,7 @@ public record Facts(
     List<String> unwritten,
     String upgrade,
     Instant since,
-    Instant created,
+    Instant started,
     Tls tls,
     Auth auth,
     long freshId,

@@ -21,7 +21,8 @@ public record Operation(
     SCALE_UP("ScaleUp"),
     SCALE_DOWN("ScaleDown"),
     RESIZE("ResizeVolumes"),
-    ROLLOUT("Rollout");
+    ROLLOUT("Rollout"),
+    HIBERNATE("Hibernate");
 
     private final String word;
 

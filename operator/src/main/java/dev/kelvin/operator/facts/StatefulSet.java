@@ -20,6 +20,7 @@ import java.util.Optional;
  *     to delete it because its owner, a KvCluster with the same name, was deleted.
  * @param trouble Kubernetes' message that says why its controller cannot create a pod; empty if it
  *     can
+ * @param sizeBeforeHibernation size that a hibernation has marked it with; 0 without this mark
  */
 public record StatefulSet(
     int replicas,
@@ -32,4 +33,5 @@ public record StatefulSet(
     boolean snapshot,
     boolean ours,
     Optional<Instant> leaving,
-    String trouble) {}
+    String trouble,
+    int sizeBeforeHibernation) {}

@@ -9,7 +9,9 @@ public enum Task {
   FOLLOW,
   CUTOVER,
   ABANDON,
-  BACKUP;
+  BACKUP,
+  /** The last backup before a hibernation. */
+  HIBERNATE;
 
   /** The name in labels, in messages and in the names of objects. */
   public String word() {

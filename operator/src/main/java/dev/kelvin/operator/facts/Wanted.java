@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param founding the snapshot to found the cluster from; empty if the cluster begins without data
  * @param recovery the recovery from a lost quorum that the spec asks for
  * @param clusterFormat 0 if the spec names none
+ * @param hibernate whether the cluster is to have no pods
  */
 public record Wanted(
     String name,
@@ -31,7 +32,8 @@ public record Wanted(
     boolean leaderService,
     Optional<FromSnapshot> founding,
     Optional<RecoveryWish> recovery,
-    int clusterFormat) {
+    int clusterFormat,
+    boolean hibernate) {
   /** The largest {@code spec.replicas}. The schema refuses more. */
   public static final int MAX_REPLICAS = 7;
 

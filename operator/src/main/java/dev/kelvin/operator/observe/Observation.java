@@ -1,5 +1,6 @@
 package dev.kelvin.operator.observe;
 
+import com.google.common.primitives.Ints;
 import dev.kelvin.operator.admin.AdminAddress;
 import dev.kelvin.operator.children.Children;
 import dev.kelvin.operator.children.Effective;
@@ -7,6 +8,7 @@ import dev.kelvin.operator.children.Names;
 import dev.kelvin.operator.children.PodTls;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.crd.Storage;
+import dev.kelvin.operator.decide.Condition;
 import dev.kelvin.operator.facts.Answer;
 import dev.kelvin.operator.facts.Claim;
 import dev.kelvin.operator.facts.Facts;
@@ -29,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What was fetched about one cluster, and the translation of it into facts.
@@ -164,11 +167,29 @@ public record Observation(
         unwritten,
         upgrade,
         since,
-        created(cluster),
+        started(),
         TlsFacts.of(this),
         AuthFacts.of(this),
         freshId,
         tasks.facts());
+  }
+
+  private Instant started() {
+    return Stream.ofNullable(cluster.getStatus())
+        .flatMap(status -> Stream.ofNullable(status.conditions()))
+        .flatMap(List::stream)
+        .filter(condition -> Condition.Type.HIBERNATED.word().equals(condition.getType()))
+        .map(condition -> Instant.parse(condition.getLastTransitionTime()))
+        .findFirst()
+        .orElse(created(cluster));
+  }
+
+  /** Returns 0 if there is no StatefulSet, or if it does not hibernate. */
+  static int sizeBeforeHibernation(HasMetadata set) {
+    return Optional.ofNullable(set)
+        .flatMap(s -> annotation(s, Names.HIBERNATION))
+        .map(Ints::tryParse)
+        .orElse(0);
   }
 
   public Optional<io.fabric8.kubernetes.api.model.Pod> podAt(int ordinal) {
@@ -200,7 +221,8 @@ public record Observation(
             .map(bumped -> new Wanted.FromSnapshot(children.digest(cluster, image, true), bumped)),
         Optional.ofNullable(effective.spec().recovery())
             .map(r -> new RecoveryWish(r.name(), r.survivor())),
-        effective.clusterFormat());
+        effective.clusterFormat(),
+        effective.hibernate());
   }
 
   private StatefulSet set(io.fabric8.kubernetes.api.model.apps.StatefulSet set, Instant since) {
@@ -231,7 +253,8 @@ public record Observation(
                     ours || !Children.isLeaving(cluster, set)
                         ? Optional.empty()
                         : Optional.of(since)),
-        uncreated);
+        uncreated,
+        sizeBeforeHibernation(set));
   }
 
   private Optional<Pod> pod(Names names, io.fabric8.kubernetes.api.model.Pod pod) {

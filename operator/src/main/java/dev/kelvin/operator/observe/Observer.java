@@ -36,6 +36,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -106,7 +107,7 @@ public final class Observer {
     // The StatefulSet of a deleted KvCluster with the same name tells nothing about this one.
     var own = set != null && Children.isOf(cluster, set) ? set : null;
     var pods = client.pods().inNamespace(namespace).withLabels(names.selector()).list().getItems();
-    var claims = claims(names, pods);
+    var claims = claims(names, pods, Observation.sizeBeforeHibernation(own));
     var uncreated = uncreated(set, pods, memory);
     var secrets = secrets(cluster, set, pods, memory);
     // Before the nodes are asked, whose answers have to be fresh.
@@ -195,23 +196,31 @@ public final class Observer {
   }
 
   /**
-   * The volume claims with the cluster's labels, and those that its pods use. The latter may have
-   * other labels if a person created them.
+   * The volume claims with the cluster's labels, and those that its pods use or have used before a
+   * hibernation. The latter may have other labels if a person created them.
    */
-  private List<PersistentVolumeClaim> claims(Names names, List<Pod> pods) {
+  private List<PersistentVolumeClaim> claims(Names names, List<Pod> pods, int stoppedPods) {
     var claims = client.persistentVolumeClaims().inNamespace(names.namespace());
     var found = new ArrayList<>(claims.withLabels(names.selector()).list().getItems());
-    var known = found.stream().map(c -> c.getMetadata().getName()).collect(Collectors.toSet());
+    var known =
+        found.stream()
+            .map(c -> c.getMetadata().getName())
+            .collect(Collectors.toCollection(HashSet::new));
     for (var pod : pods) {
       var claim = Names.VOLUME + "-" + pod.getMetadata().getName();
       boolean claimed =
           pod.getSpec().getVolumes().stream()
               .map(Volume::getPersistentVolumeClaim)
               .anyMatch(v -> v != null && v.getClaimName().equals(claim));
-      if (claimed && !known.contains(claim)) {
+      if (claimed && known.add(claim)) {
         Optional.ofNullable(claims.withName(claim).get()).ifPresent(found::add);
       }
     }
+    IntStream.range(0, stoppedPods)
+        .mapToObj(names::claim)
+        .filter(claim -> !known.contains(claim))
+        .flatMap(claim -> Stream.ofNullable(claims.withName(claim).get()))
+        .forEach(found::add);
     return found;
   }
 

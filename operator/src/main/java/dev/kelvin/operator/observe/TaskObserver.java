@@ -67,6 +67,10 @@ final class TaskObserver {
     effective
         .backup()
         .ifPresent(backup -> built.put(Task.BACKUP, BackupTasks.writer(builder, backup)));
+    effective
+        .backup()
+        .filter(_ -> effective.hibernate())
+        .ifPresent(backup -> built.put(Task.HIBERNATE, BackupTasks.last(builder, backup)));
     var present =
         built.isEmpty() && !memory.mayHaveTasks() ? Map.<Task, HasMetadata>of() : present(cluster);
     memory.mayHaveTasks(!built.isEmpty() || !present.isEmpty());

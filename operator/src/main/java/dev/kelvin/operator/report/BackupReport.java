@@ -15,12 +15,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds {@code status.backup}. While the writer is away, the last window stays and the lag grows.
+ * A hibernated cluster has no lag.
  */
 @NullMarked
 final class BackupReport {
   private BackupReport() {}
 
-  static @Nullable BackupStatus of(Tasks tasks, @Nullable BackupStatus before, Instant now) {
+  static @Nullable BackupStatus of(
+      Tasks tasks, @Nullable BackupStatus before, boolean hibernated, Instant now) {
     if (!tasks.backups().wanted()) {
       return null;
     }
@@ -43,6 +45,7 @@ final class BackupReport {
             .map(WriterStatus::lagSeconds)
             .map(seconds -> Math.round(seconds))
             .or(() -> to.map(end -> Duration.between(Instant.parse(end.time()), now).toSeconds()))
+            .filter(_ -> !hibernated)
             .orElse(null),
         window
             .map(span -> point(span.from()))

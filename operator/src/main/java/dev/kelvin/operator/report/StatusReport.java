@@ -85,7 +85,8 @@ public final class StatusReport {
             : facts.tls().issued().map(c -> c.end().toString()).orElse(null),
         leader.map(NodeStatus::clusterFormat).orElse(last.clusterFormat()),
         MigrationReport.of(facts.tasks(), leader.map(NodeStatus::migration), last.migration()),
-        BackupReport.of(facts.tasks(), last.backup(), now),
+        BackupReport.of(
+            facts.tasks(), last.backup(), decision.holds(Condition.Type.HIBERNATED), now),
         facts.tasks().backups().restored().map(BackupReport::point).orElse(last.restored()));
   }
 
@@ -109,7 +110,7 @@ public final class StatusReport {
                         switch (type) {
                           case READY, PROGRESSING -> "False";
                           case DEGRADED, STALLED -> "True";
-                          case AVAILABLE, AT_RISK -> "Unknown";
+                          case AVAILABLE, AT_RISK, HIBERNATED -> "Unknown";
                         },
                         reason,
                         message,

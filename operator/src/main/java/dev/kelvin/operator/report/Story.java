@@ -80,6 +80,9 @@ public record Story(String reason, String message, boolean warning) {
                   Records.hex(member));
           case Step.DeletePod(int ordinal, _, _, var why) ->
               normal("PodRenewed", "deletes %s: %s", wanted.pod(ordinal), why);
+          case Step.StopPod(int ordinal, _) ->
+              normal("PodStopped", "stops %s for the hibernation", wanted.pod(ordinal));
+          case Step.Wake(int size) -> normal("Waking", "wakes the cluster, with %d pods", size);
           case Step.DeleteClaim(var claim) ->
               normal(
                   "ClaimDeleted",

@@ -93,7 +93,19 @@ class ActorTest {
     var pods = IntStream.range(0, ready.length).mapToObj(o -> pod(o, ready[o])).toList();
     var wanted =
         new Wanted(
-            "demo", 1, 3, "", false, false, 1, false, true, Optional.empty(), Optional.empty(), 0);
+            "demo",
+            1,
+            3,
+            "",
+            false,
+            false,
+            1,
+            false,
+            true,
+            Optional.empty(),
+            Optional.empty(),
+            0,
+            false);
     var facts =
         new Facts(
             wanted,

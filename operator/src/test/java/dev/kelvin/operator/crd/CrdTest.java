@@ -263,7 +263,15 @@ class CrdTest {
   void kubectlGetShowsTheMainColumns() {
     assertEquals(
         List.of(
-            "Ready", "Desired", "Available", "Degraded", "Leader", "Version", "Operation", "Age"),
+            "Ready",
+            "Desired",
+            "Available",
+            "Degraded",
+            "Hibernated",
+            "Leader",
+            "Version",
+            "Operation",
+            "Age"),
         crd.getSpec().getVersions().getFirst().getAdditionalPrinterColumns().stream()
             .filter(c -> c.getPriority() == null || c.getPriority() == 0)
             .map(c -> c.getName())

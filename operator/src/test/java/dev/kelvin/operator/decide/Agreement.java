@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
 
 /** What holds of conditions whatever they are about: no two of them say what cannot both be so. */
 public final class Agreement {
-  /** The reasons for which every new cluster is unavailable at first. Nothing is wrong then. */
-  private static final Set<String> OF_A_START = Set.of("NotFounded", "NoPodReady");
+  /** The reasons for which a cluster is unavailable although nothing is wrong. */
+  private static final Set<String> HARMLESS =
+      Set.of("NotFounded", "NoPodReady", "Hibernating", "Hibernated", "Waking");
 
   private Agreement() {}
 
@@ -36,7 +37,9 @@ public final class Agreement {
     boolean degraded = by.get(Type.DEGRADED).holds();
     boolean stalled = by.get(Type.STALLED).holds();
     if (by.get(Type.READY).holds()) {
-      assertTrue(available && !progressing && !degraded && !stalled, conditions::toString);
+      assertTrue(
+          available != by.get(Type.HIBERNATED).holds() && !progressing && !degraded && !stalled,
+          conditions::toString);
     } else {
       assertTrue(
           conditions.stream()
@@ -47,7 +50,7 @@ public final class Agreement {
     if (stalled) {
       assertTrue(degraded && !progressing, conditions::toString);
     }
-    if (!available && !OF_A_START.contains(by.get(Type.AVAILABLE).reason())) {
+    if (!available && !HARMLESS.contains(by.get(Type.AVAILABLE).reason())) {
       assertTrue(degraded, conditions::toString);
     }
     if (by.get(Type.DEGRADED).message().equals("every member is healthy")) {

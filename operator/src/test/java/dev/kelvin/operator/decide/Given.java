@@ -101,6 +101,8 @@ final class Given {
   boolean settledLeader = true;
   boolean ephemeral;
   boolean paused;
+  boolean hibernate;
+  int sizeBeforeHibernation;
   boolean deleteClaims;
   boolean ours = true;
   Optional<Instant> leaving = Optional.empty();
@@ -245,7 +247,8 @@ final class Given {
             false,
             founding.map(children -> new Wanted.FromSnapshot(children, true)),
             wish,
-            wantedFormat),
+            wantedFormat,
+            hibernate),
         new Recorded(recorded, recovery, operation, managed),
         set
             ? Optional.of(
@@ -260,7 +263,8 @@ final class Given {
                     setSnapshot,
                     ours,
                     leaving,
-                    uncreated))
+                    uncreated,
+                    sizeBeforeHibernation))
             : Optional.empty(),
         pods.values().stream().map(this::pod).toList(),
         List.copyOf(ephemeral ? List.of() : claims.values()),

@@ -99,7 +99,8 @@ class BrokenDecisionsTest {
                         s.snapshot(),
                         s.ours(),
                         s.leaving(),
-                        s.trouble())),
+                        s.trouble(),
+                        s.sizeBeforeHibernation())),
         founding.isPresent()
             ? facts.pods()
             : facts.pods().stream().filter(p -> p.ordinal() == 0).toList(),
@@ -123,7 +124,7 @@ class BrokenDecisionsTest {
         facts.unwritten(),
         facts.upgrade(),
         facts.since(),
-        facts.created(),
+        facts.started(),
         facts.tls(),
         facts.auth(),
         facts.freshId(),
@@ -221,7 +222,7 @@ class BrokenDecisionsTest {
                     facts.unwritten(),
                     facts.upgrade(),
                     facts.since(),
-                    facts.created(),
+                    facts.started(),
                     facts.tls(),
                     facts.auth(),
                     facts.freshId(),

@@ -2,6 +2,7 @@ package dev.kelvin.operator.model;
 
 import dev.kelvin.operator.decide.Step;
 import dev.kelvin.operator.facts.Tls.Mode;
+import dev.kelvin.operator.facts.Wanted;
 import dev.kelvin.operator.model.Disk.Config;
 
 /** What must hold whatever happens; a violation ends the run. */
@@ -105,6 +106,15 @@ final class Checks {
     if (voter && raft.kube.wanted.ephemeral()) {
       check(voters > 1, "deletes the only data, in pod %d", pod.ordinal);
     }
+  }
+
+  /** Looks at the cluster when its first pod is stopped. */
+  static void hibernates(ModelRaft raft, Wanted seen) {
+    check(seen.hibernate(), "stops pods that are wanted");
+    var backups = raft.kube.backups;
+    check(
+        raft.truth() == null || !backups.wanted || backups.savedGeneration == seen.generation(),
+        "stops pods without a last backup");
   }
 
   static void always(ModelRaft raft, int recoveriesAsked) {

@@ -36,6 +36,15 @@ class ModelClusterTest {
     }
   }
 
+  /** Below 0, the seeds also change TLS. */
+  @Test
+  void aClusterSleepsAfterItsLastBackupAndWakesWithItsData() {
+    int seeds = Integer.getInteger("kelvin.operator.seeds", 300);
+    for (long seed = -seeds / 2; seed < seeds / 2; seed++) {
+      Scenario.withHibernation(seed).run();
+    }
+  }
+
   @Test
   void everySpecIsReachedOrWaitedForWithoutDataLoss() {
     Long replay = Long.getLong("kelvin.operator.seed");

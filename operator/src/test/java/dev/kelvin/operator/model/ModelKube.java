@@ -52,6 +52,7 @@ final class ModelKube {
     boolean settled;
     long volumeBytes;
     boolean snapshot;
+    int sizeBeforeHibernation;
     Optional<Founding> founding = Optional.empty();
     Optional<Recovery> recovery = Optional.empty();
   }
@@ -82,6 +83,8 @@ final class ModelKube {
   /** Whether a template has an optional restore from a target without backups. */
   Predicate<String> hasEmptyTarget = _ -> false;
 
+  final ModelBackups backups = new ModelBackups();
+
   private int authorities;
   private int uids;
 
@@ -106,6 +109,7 @@ final class ModelKube {
 
   /** One round of the StatefulSet's controller, the kubelets and the volumes' controllers. */
   void tick() {
+    backups.tick(random, pods.values().stream().anyMatch(ModelPod::leads));
     for (var pod : pods.values()) {
       pod.hiddenFor = Math.max(0, pod.hiddenFor - 1);
       pod.deadFor = Math.max(0, pod.deadFor - 1);

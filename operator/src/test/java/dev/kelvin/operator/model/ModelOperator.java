@@ -102,15 +102,27 @@ final class ModelOperator {
     if (!seen.wanted.paused()) {
       kube.budget = decision.budget();
     }
-    Checks.harmless(raft, decision.step());
+    check(decision.step());
     version = act(decision.step(), version, mishap == Mishap.CRASH_WITHIN_ACT);
     if (mishap == Mishap.ACT_TWICE) {
-      Checks.harmless(raft, decision.step());
+      check(decision.step());
       version = act(decision.step(), version, false);
     }
     if (mishap == Mishap.NONE || mishap == Mishap.ACT_TWICE) {
       report(decision.operation(), version);
     }
+  }
+
+  private void check(Step step) {
+    if (!(step instanceof Step.ApplyChildren apply && conflicts(apply))) {
+      Checks.harmless(raft, step);
+    }
+  }
+
+  /** A hibernating StatefulSet is written only in the version that was read. */
+  private boolean conflicts(Step.ApplyChildren apply) {
+    return cache.set.filter(set -> apply.size() == 0 || set.sizeBeforeHibernation() > 0).isPresent()
+        && !isSetAsSeen();
   }
 
   private void report(Optional<Operation> operation, long version) {
@@ -140,7 +152,8 @@ final class ModelOperator {
                         s.snapshot,
                         true,
                         Optional.empty(),
-                        "")),
+                        "",
+                        s.sizeBeforeHibernation)),
         kube.set == null ? 0 : kube.set.version,
         kube.pods.values().stream()
             .map(
@@ -187,12 +200,12 @@ final class ModelOperator {
             .map(p -> p.uid)
             .collect(Collectors.toSet());
     return new Tasks(
-        Map.of(),
+        kube.backups.runs(kube.wanted.generation()),
         Map.of(),
         Optional.empty(),
         new Backups(
-            Optional.empty(),
-            Optional.empty(),
+            Optional.of("s3://b").filter(_ -> kube.backups.wanted),
+            kube.backups.writer(),
             false,
             Optional.empty(),
             Optional.empty(),
@@ -502,7 +515,11 @@ final class ModelOperator {
                 node(recovery.survivor()), recovery.member(), recovery.from(), recovery.to());
         case Step.LabelLeader(int ordinal) ->
             kube.pods.values().forEach(p -> p.leaderLabel = p.ordinal == ordinal);
-        case Step.SwitchFormat _, Step.StartTask _, Step.DeleteTask _ ->
+        case Step.StopPod(int ordinal, int sizeBefore) -> scale(ordinal, sizeBefore);
+        case Step.Wake(int size) -> scale(size, 0);
+        case Step.StartTask(var task) -> kube.backups.start(task, cache.wanted.generation());
+        case Step.DeleteTask(var task) -> kube.backups.delete(task);
+        case Step.SwitchFormat _ ->
             throw new AssertionError("no spec of the model asks for " + step);
       }
     } catch (ModelRaft.Refused e) {
@@ -537,7 +554,25 @@ final class ModelOperator {
             renewed ? kube.names : before.names());
   }
 
+  private boolean isSetAsSeen() {
+    return kube.set != null && kube.set.version == cache.setVersion && look().set.equals(cache.set);
+  }
+
+  private void scale(int size, int mark) {
+    if (isSetAsSeen()) {
+      if (mark > 0 && kube.set.sizeBeforeHibernation == 0) {
+        Checks.hibernates(raft, cache.wanted);
+      }
+      kube.set.version++;
+      kube.set.replicas = size;
+      kube.set.sizeBeforeHibernation = mark;
+    }
+  }
+
   private void apply(Step.ApplyChildren apply, boolean interrupted) {
+    if (conflicts(apply)) {
+      return;
+    }
     if (kube.set == null) {
       kube.set = new ModelKube.Set();
       kube.set.volumeBytes = apply.volumeBytes();

@@ -13,6 +13,7 @@ import dev.kelvin.operator.facts.Recovery;
 import dev.kelvin.operator.facts.Wanted;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What people fear, told to the model one story at a time. */
@@ -35,7 +36,8 @@ class ModelStoriesTest {
             true,
             w.founding(),
             w.recovery(),
-            0);
+            0,
+            false);
     scenario.peace(150);
     assertEquals(SIZE, scenario.raft.truth().voters().size(), scenario.story());
     return scenario;
@@ -47,6 +49,49 @@ class ModelStoriesTest {
         scenario.kube.loseVolume(ordinal, ordinal % 2 == 0);
       }
     }
+  }
+
+  private static Scenario asleep(long seed) {
+    var scenario = threeMembers(seed);
+    scenario.hibernate(true);
+    scenario.peace(50);
+    assertTrue(scenario.kube.pods.isEmpty(), scenario.story());
+    return scenario;
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+  void aClusterWakesWithItsDataAfterTheLossOfAVolumeAndOfItsStatusAndShrinksThen(long seed) {
+    var scenario = asleep(seed);
+    var written = List.copyOf(scenario.raft.committed);
+    scenario.kube.loseVolume((int) (seed % SIZE), true);
+    scenario.kube.writeStatus(Recorded.NOTHING);
+    if (seed > SIZE) {
+      scenario.kube.set = null;
+    }
+    scenario.spec(Scenario.change(scenario.kube.wanted, 1, "template 1", 10, false));
+    scenario.peace(10);
+    assertTrue(scenario.kube.pods.isEmpty(), scenario.story());
+    scenario.hibernate(false);
+    scenario.peace(200);
+    assertEquals(1, scenario.raft.truth().members().size(), scenario.story());
+    assertEquals(written, scenario.raft.leader().orElseThrow().disk.log.subList(0, written.size()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, QuorumLost", "3, DataGone"})
+  void aClusterThatHasLostMostVolumesInItsSleepIsNotFoundedAgain(int lost, String reason) {
+    var scenario = asleep(lost);
+    for (int ordinal = 0; ordinal < lost; ordinal++) {
+      scenario.kube.loseVolume(ordinal, true);
+    }
+    scenario.peace(1);
+    assertTrue(
+        condition(scenario, Condition.Type.AT_RISK).contains("gone: data-demo-0, data-demo-1"));
+    scenario.hibernate(false);
+    scenario.peace(200);
+    assertEquals(reason, ((Step.Wait) scenario.operator.last.step()).reason(), scenario.story());
+    assertEquals(1, scenario.raft.foundings.size());
   }
 
   private static String condition(Scenario scenario, Condition.Type type) {

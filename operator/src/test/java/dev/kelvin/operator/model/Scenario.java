@@ -49,6 +49,7 @@ final class Scenario {
   private int templates;
   private int recoveriesAsked;
   private int sinceSpec;
+  private boolean hibernates;
 
   Scenario(long seed, BiFunction<Facts, Instant, Decision> decide) {
     // By a source of its own: the lives of old seeds stay what they were.
@@ -59,6 +60,14 @@ final class Scenario {
   static Scenario withOptionalRestore(long seed) {
     var scenario = new Scenario(seed, Decide::decide, true);
     scenario.kube.hasEmptyTarget = template -> (template.hashCode() + seed) % 2 == 0;
+    return scenario;
+  }
+
+  /** A life in which the cluster is told to sleep and to wake, most often with backups. */
+  static Scenario withHibernation(long seed) {
+    var scenario = new Scenario(seed, Decide::decide);
+    scenario.hibernates = !scenario.kube.wanted.ephemeral();
+    scenario.kube.backups.wanted = seed % 3 != 0;
     return scenario;
   }
 
@@ -86,7 +95,8 @@ final class Scenario {
             ? Optional.of(new Wanted.FromSnapshot(founding("template 0"), true))
             : Optional.empty(),
         Optional.empty(),
-        0);
+        0,
+        false);
   }
 
   /** Digest of the children that show a snapshot to their pods. */
@@ -96,6 +106,11 @@ final class Scenario {
 
   /** A wanted state like this one, but for what is given. */
   static Wanted change(Wanted w, int replicas, String children, long bytes, boolean paused) {
+    return change(w, replicas, children, bytes, paused, w.hibernate());
+  }
+
+  private static Wanted change(
+      Wanted w, int replicas, String children, long bytes, boolean paused, boolean hibernate) {
     return new Wanted(
         w.name(),
         w.generation() + 1,
@@ -108,7 +123,8 @@ final class Scenario {
         w.leaderService(),
         w.founding().map(_ -> new Wanted.FromSnapshot(founding(children), true)),
         w.recovery(),
-        0);
+        0,
+        hibernate);
   }
 
   /**
@@ -124,9 +140,15 @@ final class Scenario {
         if (seed < WITH_USERS) {
           changeUsers();
         }
+        if (hibernates) {
+          changeHibernation();
+        }
         round(random.nextInt(5) == 0, mishap());
       }
       calm();
+      if (hibernates) {
+        sleepAndWake();
+      }
       for (int i = 0; i < PEACE && !reached(); i++) {
         round(false, Mishap.NONE);
       }
@@ -293,6 +315,41 @@ final class Scenario {
     }
   }
 
+  private void changeHibernation() {
+    switch (random.nextInt(30)) {
+      case 0, 1 -> hibernate(!kube.wanted.hibernate());
+      case 2 -> {
+        kube.backups.broken = random.nextInt(3) == 0;
+        tell("! target broken: %s", kube.backups.broken);
+      }
+      default -> {}
+    }
+  }
+
+  /** In peace the cluster falls asleep, unless it has lost its data. */
+  private void sleepAndWake() {
+    kube.backups.broken = false;
+    hibernate(true);
+    peace(1);
+    for (int i = 0; i < PEACE && !waitsFor("Hibernated"); i++) {
+      peace(1);
+    }
+    if (waitsFor("Hibernated")) {
+      Checks.check(
+          kube.pods.isEmpty() && kube.budget == 0 && operator.lastFacts.tasks().runs().isEmpty(),
+          "says that it sleeps with pods, tasks or a budget");
+    } else {
+      judge();
+    }
+    hibernate(false);
+  }
+
+  void hibernate(boolean hibernate) {
+    tell("! hibernate: %s", hibernate);
+    var w = kube.wanted;
+    spec(change(w, w.replicas(), w.children(), w.volumeBytes(), false, hibernate));
+  }
+
   private void changeUsers() {
     var what = kube.auth.change(kube.status.auth());
     if (!what.isEmpty()) {
@@ -321,7 +378,8 @@ final class Scenario {
             w.leaderService(),
             w.founding(),
             Optional.of(new RecoveryWish(name, w.pod(survivor))),
-            0));
+            0,
+            w.hibernate()));
   }
 
   /**

@@ -70,7 +70,8 @@ class StatusReportTest {
                 true,
                 Optional.empty(),
                 Optional.empty(),
-                0),
+                0,
+                false),
             RECORDED,
             Optional.of(
                 new StatefulSet(
@@ -84,7 +85,8 @@ class StatusReportTest {
                     false,
                     true,
                     Optional.empty(),
-                    "")),
+                    "",
+                    0)),
             List.of(),
             List.of(),
             List.of(),

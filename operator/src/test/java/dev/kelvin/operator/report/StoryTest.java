@@ -23,7 +23,7 @@ class StoryTest {
 
   private static Wanted wanted(Optional<Wanted.FromSnapshot> founding) {
     return new Wanted(
-        "demo", 1, 3, "", false, false, 1, false, true, founding, Optional.empty(), 0);
+        "demo", 1, 3, "", false, false, 1, false, true, founding, Optional.empty(), 0, false);
   }
 
   private static String tell(Step step) {
