@@ -15,8 +15,8 @@ metadata:
 spec:
   replicas: 3
   storage: {size: 1Gi}
-  tls: {}
-  auth: {}
+  tls: {optional: false}
+  auth: {users: []}
   backup:
     target: {claimName: backups}
   bootstrap:

@@ -46,7 +46,8 @@ class BackupIT {
     server.start("--access test --secret right-secret --port :7070 --quiet posix /data", "bucket");
     mistakesAreNamed();
 
-    var root = "root:" + DEMO.rootPassword();
+    assertEquals("TLS+Auth", DEMO.field("security"));
+var root = "root:" + DEMO.rootPassword();
     run(root, "user add " + APP);
     run(root, "user grant-role app root");
     run(APP, "put price 10");

@@ -27,18 +27,21 @@ public final class BackupTasks {
   private BackupTasks() {}
 
   public static TaskObject writer(TaskBuilder builder, Backup backup) {
-    return builder.deployment(
-        Task.BACKUP,
-        writing("run", backup)
-            .option("schedule", backup.schedule())
-            .option("time-zone", backup.timeZone())
-            .option("retention", backup.retention())
-            .option("continuous", backup.continuous())
-            .option("test-schedule", backup.testSchedule())
-            .file(IDENTITY, backup.identitySecretName(), IDENTITY)
-            .option("listen", "0.0.0.0:" + Names.HTTP_PORT)
-            // When the namespace is deleted, the nodes take writes for that long.
-            .stopAfter(Workload.FAREWELL_SECONDS));
+    var writer =
+        builder.deployment(
+            Task.BACKUP,
+            writing("run", backup)
+                .option("schedule", backup.schedule())
+                .option("time-zone", backup.timeZone())
+                .option("retention", backup.retention())
+                .option("continuous", backup.continuous())
+                .option("test-schedule", backup.testSchedule())
+                .file(IDENTITY, backup.identitySecretName(), IDENTITY)
+                .option("listen", "0.0.0.0:" + Names.HTTP_PORT)
+                // When the namespace is deleted, the nodes take writes for that long.
+                .stopAfter(Workload.FAREWELL_SECONDS));
+    return new TaskObject(
+        writer.object(), writer.missing().or(() -> WriterSettings.mistake(backup)));
   }
 
   /** The Job that takes the snapshot of a KvBackup, and ends with it. */

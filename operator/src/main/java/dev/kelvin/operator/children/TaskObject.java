@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The Deployment or Job that a task is to have.
  *
- * @param missing which Secret it lacks, in words
+ * @param missing which Secret or valid setting it lacks, in words
  */
 @NullMarked
 public record TaskObject(HasMetadata object, Optional<String> missing) {}

@@ -444,7 +444,7 @@ final class Workload {
         case Record inner -> addSettings(name + "_", inner, settings);
         case List<?> prefixes ->
             settings.put(name, String.join(",", prefixes.stream().map(Workload::escaped).toList()));
-        case Object value -> settings.put(name, value.toString());
+        case Object value -> settings.put(name, NodeUnits.translate(value.toString()));
       }
     }
   }

@@ -49,6 +49,7 @@ import java.util.stream.Collectors;
     jsonPath = ".status.conditions[?(@.type==\"Hibernated\")].status")
 @AdditionalPrinterColumn(name = "Leader", jsonPath = ".status.leader")
 @AdditionalPrinterColumn(name = "Version", jsonPath = ".status.version")
+@AdditionalPrinterColumn(name = "Security", jsonPath = ".status.security")
 @AdditionalPrinterColumn(name = "Operation", jsonPath = ".status.operation.kind")
 @AdditionalPrinterColumn(
     name = "Age",

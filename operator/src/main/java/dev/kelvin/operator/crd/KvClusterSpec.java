@@ -79,7 +79,8 @@ public record KvClusterSpec(
     @JsonPropertyDescription(
             "CPU and memory of each node, as in a container's resources (kubectl explain pod.spec.containers.resources). The operator divides the memory limit between the JVM and the store.")
         ResourceRequirements resources,
-    @JsonPropertyDescription("Settings of the nodes. A change causes a rolling update.")
+    @JsonPropertyDescription(
+            "Settings of the nodes. Sizes also take the units of Kubernetes, such as 8Gi. A change causes a rolling update.")
         NodeSettings node,
     @JsonPropertyDescription("Additional settings of the pods.") PodExtras pod,
     @JsonPropertyDescription("The services that clients use.") Services services,

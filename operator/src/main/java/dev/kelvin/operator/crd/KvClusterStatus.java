@@ -52,7 +52,10 @@ public record KvClusterStatus(
     @JsonPropertyDescription("The backups that spec.backup asks for.") BackupStatus backup,
     @JsonPropertyDescription(
             "The state of the old cluster that spec.bootstrap.fromBackup has reached.")
-        BackupStatus.Point restored) {
+        BackupStatus.Point restored,
+    @JsonPropertyDescription(
+            "What the operator has clients show: a certificate (TLS), a login (Auth), or both (TLS+Auth). Open means that everybody who can connect may read and write.")
+        String security) {
 
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record MemberStatus(

@@ -39,7 +39,7 @@ public record NodeSettings(
             "What automatic compaction keeps: a time (periodic, the default) or a number of revisions (revision).")
         CompactionMode autoCompactionMode,
     @JsonPropertyDescription(
-            "History that automatic compaction keeps: a time such as 1h or 30m, a number of hours, or a number of revisions. 0, the default, keeps everything.")
+            "History that automatic compaction keeps: a time such as 30m, 1h or 1d, a number of hours, or a number of revisions. 0, the default, keeps everything.")
         @Size(max = 16)
         @Pattern(RETENTION)
         String autoCompactionRetention,
@@ -81,7 +81,7 @@ public record NodeSettings(
     @JsonPropertyDescription(
             "Time between two checks of a node's data for damage, for example 6h (the default). 0 turns them off. Nodes before 0.3.0 do not start with this field.")
         @Size(max = 16)
-        @Pattern("^(0|[1-9][0-9]*(s|m|h))$")
+        @Pattern("^(0|[1-9][0-9]*(s|m|h)|[1-9][0-9]{0,2}d)$")
         String corruptCheckTime,
     @JsonPropertyDescription(
             "Log level of the nodes: error, warn, info (the default), debug or trace.")
@@ -91,8 +91,8 @@ public record NodeSettings(
             "What the request log of the pods has beside refused logins and changes of users and members. Nodes before 0.4.0 do not start with this field.")
         RequestLog requestLog) {
   private static final String DURATION = "^[0-9]+(ms|s|m)$";
-  private static final String RETENTION = "^([0-9]+|([0-9]+(\\.[0-9]+)?(ms|s|m|h))+)$";
-  private static final String BYTES = "^[0-9]+(\\.[0-9]+)?(B|KiB|MiB|GiB)?$";
+  private static final String RETENTION = "^([0-9]+|([0-9]+(\\.[0-9]+)?(ms|s|m|h)|[0-9]{1,3}d)+)$";
+  private static final String BYTES = "^[0-9]+(\\.[0-9]+)?(B|KiB|MiB|GiB|Ki|Mi|Gi|Ti|k|M|G|T)?$";
 
   /** Each component is the option whose name begins with {@code request-log}. */
   @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
  * The tasks of a cluster.
  *
  * @param runs those that have a Deployment or Job
- * @param missing which Secret a task lacks, in words
+ * @param missing which Secret or valid setting a task lacks, in words
  * @param migration empty if the spec asks for none
  */
 @NullMarked

@@ -1,5 +1,6 @@
 package dev.kelvin.operator.facts;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -33,7 +34,8 @@ public record Wanted(
     Optional<FromSnapshot> founding,
     Optional<RecoveryWish> recovery,
     int clusterFormat,
-    boolean hibernate) {
+    boolean hibernate,
+    List<Slip> slips) {
   /** The largest {@code spec.replicas}. The schema refuses more. */
   public static final int MAX_REPLICAS = 7;
 

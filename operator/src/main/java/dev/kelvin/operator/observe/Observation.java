@@ -222,7 +222,8 @@ public record Observation(
         Optional.ofNullable(effective.spec().recovery())
             .map(r -> new RecoveryWish(r.name(), r.survivor())),
         effective.clusterFormat(),
-        effective.hibernate());
+        effective.hibernate(),
+        Slips.of(effective));
   }
 
   private StatefulSet set(io.fabric8.kubernetes.api.model.apps.StatefulSet set, Instant since) {

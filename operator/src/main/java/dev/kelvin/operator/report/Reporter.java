@@ -112,7 +112,8 @@ public final class Reporter {
         s.clusterFormat(),
         s.migration(),
         s.backup(),
-        s.restored());
+        s.restored(),
+        s.security());
   }
 
   private static MemberStatus rounded(MemberStatus m) {

@@ -7,6 +7,7 @@ import dev.kelvin.operator.decide.Condition;
 import dev.kelvin.operator.decide.Decision;
 import dev.kelvin.operator.decide.Summary;
 import dev.kelvin.operator.decide.Summary.OneMember;
+import dev.kelvin.operator.facts.Auth;
 import dev.kelvin.operator.facts.Claim;
 import dev.kelvin.operator.facts.Facts;
 import dev.kelvin.operator.facts.NodeStatus;
@@ -30,7 +31,7 @@ public final class StatusReport {
   private static final KvClusterStatus NOTHING =
       new KvClusterStatus(
           null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-          null, null, null, null);
+          null, null, null, null, null);
 
   private StatusReport() {}
 
@@ -87,7 +88,8 @@ public final class StatusReport {
         MigrationReport.of(facts.tasks(), leader.map(NodeStatus::migration), last.migration()),
         BackupReport.of(
             facts.tasks(), last.backup(), decision.holds(Condition.Type.HIBERNATED), now),
-        facts.tasks().backups().restored().map(BackupReport::point).orElse(last.restored()));
+        facts.tasks().backups().restored().map(BackupReport::point).orElse(last.restored()),
+        security(facts));
   }
 
   /**
@@ -134,7 +136,25 @@ public final class StatusReport {
         s.clusterFormat(),
         s.migration(),
         s.backup(),
-        s.restored());
+        s.restored(),
+        s.security());
+  }
+
+  /** TLS counts only if no pod takes connections without it. */
+  private static String security(Facts facts) {
+    boolean tls =
+        facts.tls().template() == Mode.REQUIRED
+            && facts.tls().pods().stream().allMatch(Mode.REQUIRED::equals);
+    boolean auth =
+        facts
+            .auth()
+            .present()
+            .map(Auth.Present::enabled)
+            .orElse(facts.auth().declared().isPresent());
+    if (tls) {
+      return auth ? "TLS+Auth" : "TLS";
+    }
+    return auth ? "Auth" : "Open";
   }
 
   /** The capacity of the largest volume. The size in the spec cannot be reduced below it. */

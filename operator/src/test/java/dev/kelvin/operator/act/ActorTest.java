@@ -105,7 +105,8 @@ class ActorTest {
             Optional.empty(),
             Optional.empty(),
             0,
-            false);
+            false,
+            List.of());
     var facts =
         new Facts(
             wanted,

@@ -44,6 +44,27 @@ class BackupTasksTest {
         writer("{backup: {target: {url: 's3://b', secretName: bucket}}}").missing());
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "schedule, 0 0 3 * * *, false",
+    "schedule, 61 * * * *, false",
+    "schedule, 0 0 30 2 *, false",
+    "schedule, never, false",
+    "schedule, @yearly, false",
+    "schedule, 0 0 29 2 *, true",
+    "schedule, @weekly, true",
+    "testSchedule, daily, false",
+    "testSchedule, never, true",
+    "timeZone, Europe/Berln, false",
+    "timeZone, UTC+1, true"
+  })
+  void aWriterThatCouldNotStartIsHeldBack(String field, String value, boolean valid) {
+    var mistake =
+        writer("{backup: {target: {claimName: b}, %s: '%s'}}".formatted(field, value)).missing();
+    assertEquals(valid, mistake.isEmpty());
+    mistake.ifPresent(text -> assertTrue(text.startsWith("spec.backup." + field), text));
+  }
+
   @Test
   void aProvidedCertificateNeedsOnlyTheNamesOfThePods() {
     assertTrue(

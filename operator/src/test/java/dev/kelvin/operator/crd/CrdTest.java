@@ -108,6 +108,7 @@ class CrdTest {
       schema.getProperties().get("status").setDescription(said(KvClusterStatus.class));
       schema.getProperties().get("spec").setDefault(JsonNodeFactory.instance.objectNode());
       KubernetesTypes.demand(schema, KvCluster.class);
+      NewValues.restrict(schema);
       schema.getProperties().get("status").setDefault(unseen());
     }
     return crd;
@@ -270,6 +271,7 @@ class CrdTest {
             "Hibernated",
             "Leader",
             "Version",
+            "Security",
             "Operation",
             "Age"),
         crd.getSpec().getVersions().getFirst().getAdditionalPrinterColumns().stream()

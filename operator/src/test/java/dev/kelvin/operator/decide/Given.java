@@ -248,7 +248,8 @@ final class Given {
             founding.map(children -> new Wanted.FromSnapshot(children, true)),
             wish,
             wantedFormat,
-            hibernate),
+            hibernate,
+            List.of()),
         new Recorded(recorded, recovery, operation, managed),
         set
             ? Optional.of(

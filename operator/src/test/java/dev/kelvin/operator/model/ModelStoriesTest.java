@@ -37,7 +37,8 @@ class ModelStoriesTest {
             w.founding(),
             w.recovery(),
             0,
-            false);
+            false,
+            List.of());
     scenario.peace(150);
     assertEquals(SIZE, scenario.raft.truth().voters().size(), scenario.story());
     return scenario;

@@ -96,7 +96,8 @@ final class Scenario {
             : Optional.empty(),
         Optional.empty(),
         0,
-        false);
+        false,
+        List.of());
   }
 
   /** Digest of the children that show a snapshot to their pods. */
@@ -124,7 +125,8 @@ final class Scenario {
         w.founding().map(_ -> new Wanted.FromSnapshot(founding(children), true)),
         w.recovery(),
         0,
-        hibernate);
+        hibernate,
+        List.of());
   }
 
   /**
@@ -379,7 +381,8 @@ final class Scenario {
             w.founding(),
             Optional.of(new RecoveryWish(name, w.pod(survivor))),
             0,
-            w.hibernate()));
+            w.hibernate(),
+            List.of()));
   }
 
   /**

@@ -71,7 +71,8 @@ class StatusReportTest {
                 Optional.empty(),
                 Optional.empty(),
                 0,
-                false),
+                false,
+                List.of()),
             RECORDED,
             Optional.of(
                 new StatefulSet(
