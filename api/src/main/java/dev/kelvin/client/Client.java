@@ -36,7 +36,7 @@ public final class Client implements AutoCloseable {
   public static final Duration PATIENCE = Duration.ofSeconds(5);
 
   /**
-   * The time limit for a connection attempt. If there are other endpoints, it is also the longest
+   * The shortest {@link #attemptLimit}. If there are other endpoints, it is also the longest
    * silence of an endpoint that has to answer a repeatable call. An answer that is under way can
    * take longer. That silence doubles after each round of the endpoints in which it was reached.
    */
@@ -111,6 +111,16 @@ public final class Client implements AutoCloseable {
      */
     T on(Connection connection, Endpoint endpoint, long deadline, long silentNanos)
         throws NoAnswerException;
+  }
+
+  /**
+   * The time limit for a connection attempt: an endpoint's share of the time for a call, from
+   * {@link #ONE_TRY} to {@link #PATIENCE}. A handshake on a busy machine can take seconds, and each
+   * new attempt begins it again.
+   */
+  public static Duration attemptLimit(Duration limit, int endpoints) {
+    return Duration.ofNanos(
+        Math.clamp(limit.toNanos() / endpoints, ONE_TRY.toNanos(), PATIENCE.toNanos()));
   }
 
   /** The current endpoint: the one that answered last, or the one to which the next call goes. */
@@ -371,8 +381,8 @@ public final class Client implements AutoCloseable {
         throw new NoAnswerException("cannot be reached: " + e.getMessage(), true, e);
       }
       long left = Math.max(TimeUnit.MILLISECONDS.toNanos(1), deadline - System.nanoTime());
-      connection =
-          Connection.open(endpoint, address, tls(endpoint), Math.min(ONE_TRY.toNanos(), left));
+      long attemptNanos = attemptLimit(patience, endpoints.size()).toNanos();
+      connection = Connection.open(endpoint, address, tls(endpoint), Math.min(attemptNanos, left));
     }
     return connection;
   }

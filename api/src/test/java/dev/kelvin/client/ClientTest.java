@@ -24,11 +24,14 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -167,6 +170,28 @@ class ClientTest {
     return new Endpoint("127.0.0.1", server.getLocalPort());
   }
 
+  /** A busy machine, on which each handshake takes longer than {@link Client#ONE_TRY}. */
+  private Endpoint slowToGreet(Endpoint target) throws IOException {
+    var server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    others.add(server);
+    Thread.ofVirtual()
+        .start(
+            () -> {
+              try (var near = server.accept();
+                  var far = new Socket(target.host(), target.port())) {
+                TimeUnit.NANOSECONDS.sleep(Client.ONE_TRY.plusMillis(300).toNanos());
+                Thread.ofVirtual()
+                    .start(
+                        new FutureTask<>(
+                            () -> near.getInputStream().transferTo(far.getOutputStream())));
+                far.getInputStream().transferTo(near.getOutputStream());
+              } catch (IOException | InterruptedException e) {
+                // The call of the test fails, if it is not over.
+              }
+            });
+    return new Endpoint("127.0.0.1", server.getLocalPort());
+  }
+
   private static Supplier<Status> first(Status first) {
     var calls = new AtomicInteger();
     return () -> calls.getAndIncrement() == 0 ? first : Status.OK;
@@ -199,6 +224,14 @@ class ClientTest {
       client.call(Method.PUT, PUT);
       assertEquals(1, asked.get());
       client.call(Method.PUT, PUT);
+    }
+  }
+
+  @Test
+  void aSlowHandshakeGetsItsShareOfTheTime() throws Exception {
+    try (var client =
+        new Client(List.of(slowToGreet(server(() -> Status.OK)), nobody()), PATIENCE)) {
+      assertEquals(1, client.call(Method.RANGE, RANGE).getCount());
     }
   }
 

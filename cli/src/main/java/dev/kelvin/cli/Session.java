@@ -148,6 +148,10 @@ public final class Session implements AutoCloseable {
       credentials = tunnel.credentials();
     }
     endpoints = tunnel.open();
+    if (!given.has(TIMEOUT.name()) && !given.has("--dial-timeout")) {
+      // A tunnel makes handshakes slow, so each endpoint gets the usual time for itself.
+      timeout = Client.PATIENCE.multipliedBy(endpoints.size());
+    }
     nodes = endpoints.stream().map(endpoint -> new Node(endpoint.toString(), endpoint)).toList();
   }
 

@@ -37,7 +37,8 @@ final class StatusCommand {
 
   static int run(Given given, Session session) throws IOException {
     var endpoints = given.flag("--cluster") ? members(session) : session.endpoints();
-    var limit = session.left().compareTo(Client.ONE_TRY) < 0 ? session.left() : Client.ONE_TRY;
+    var attempt = Client.attemptLimit(session.timeout(), Math.max(1, endpoints.size()));
+    var limit = session.left().compareTo(attempt) < 0 ? session.left() : attempt;
     var answers =
         endpoints.stream()
             .map(

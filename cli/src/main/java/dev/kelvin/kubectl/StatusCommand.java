@@ -79,8 +79,10 @@ final class StatusCommand {
                             cluster.list("spec.auth.users").stream().map(user -> user.text("name")))
                         .collect(Collectors.joining(", "))
                     : "none in the spec");
-    if (status.text("security").equals("Open")) { table.row("Security:", "open: everybody who can connect may read and write"); }
-var backup = status.at("backup");
+    if (status.text("security").equals("Open")) {
+      table.row("Security:", "open: everybody who can connect may read and write");
+    }
+    var backup = status.at("backup");
     table.row(
         "Backup:",
         cluster.has("spec.backup")

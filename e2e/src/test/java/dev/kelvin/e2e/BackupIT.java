@@ -47,7 +47,7 @@ class BackupIT {
     mistakesAreNamed();
 
     assertEquals("TLS+Auth", DEMO.field("security"));
-var root = "root:" + DEMO.rootPassword();
+    var root = "root:" + DEMO.rootPassword();
     run(root, "user add " + APP);
     run(root, "user grant-role app root");
     run(APP, "put price 10");

@@ -87,11 +87,11 @@ abstract class InvalidSpecChecks {
         "{\"network\": {\"from\": [{}]}}| each entry of network.from has an ipBlock",
         "{\"version\": \"1.0 \"}| spec.version",
         "{\"hibernate\": true, \"storage\": {\"ephemeral\": \"Disk\"}}| hibernate needs volumes",
-"{\"backup\": {\"target\": {\"claimName\": \"b\"}, \"schedule\": \"0 0 3 * * *\"}}| backup.schedule has the five fields of cron",
-"{\"backup\": {\"target\": {\"claimName\": \"b\"}, \"testSchedule\": \"daily\"}}| backup.testSchedule has the five fields of cron",
-"{\"backup\": {\"target\": {\"claimName\": \"b\"}, \"retention\": \"0d\"}}| backup.retention is a time above zero",
-"{\"bootstrap\": {\"fromBackup\": {\"target\": {\"claimName\": \"b\"}, \"at\": \"2027-13-45T99:00Z\"}}}| fromBackup.at is a time that exists",
-"{\"resources\": {\"limits\": {\"memory\": \"512m\"}}}| resources.limits.memory is too small",
+        "{\"backup\": {\"target\": {\"claimName\": \"b\"}, \"schedule\": \"0 0 3 * * *\"}}| backup.schedule has the five fields of cron",
+        "{\"backup\": {\"target\": {\"claimName\": \"b\"}, \"testSchedule\": \"daily\"}}| backup.testSchedule has the five fields of cron",
+        "{\"backup\": {\"target\": {\"claimName\": \"b\"}, \"retention\": \"0d\"}}| backup.retention is a time above zero",
+        "{\"bootstrap\": {\"fromBackup\": {\"target\": {\"claimName\": \"b\"}, \"at\": \"2027-13-45T99:00Z\"}}}| fromBackup.at is a time that exists",
+        "{\"resources\": {\"limits\": {\"memory\": \"512m\"}}}| resources.limits.memory is too small",
         "{\"pod\": {\"serviceAccountName\": \"My Account\"}}| spec.pod.serviceAccountName",
       })
   void invalidSpecsAreRefusedWithAReason(String spec, String reason) {
@@ -102,7 +102,9 @@ abstract class InvalidSpecChecks {
   @ParameterizedTest
   @ValueSource(
       strings = {
-"{\"node\": {\"quotaBackendBytes\": \"8Gi\", \"autoCompactionRetention\": \"1d\"}}","{\"backup\": {\"target\": {\"claimName\": \"b\"}, \"schedule\": \"*/5 1-3 * * MON\", \"testSchedule\": \"@weekly\", \"retention\": \"0h30m\"}}","{\"resources\": {\"limits\": {\"memory\": 1073741824, \"cpu\": \"1.5\"}, \"requests\": {\"memory\": \"1e9\", \"cpu\": 1}}}",
+        "{\"node\": {\"quotaBackendBytes\": \"8Gi\", \"autoCompactionRetention\": \"1d\"}}",
+        "{\"backup\": {\"target\": {\"claimName\": \"b\"}, \"schedule\": \"*/5 1-3 * * MON\", \"testSchedule\": \"@weekly\", \"retention\": \"0h30m\"}}",
+        "{\"resources\": {\"limits\": {\"memory\": 1073741824, \"cpu\": \"1.5\"}, \"requests\": {\"memory\": \"1e9\", \"cpu\": 1}}}",
         "{\"resources\": {\"limits\": {\"memory\": \"1Gi\"}, \"requests\": {\"cpu\": \"250m\"}}}",
         "{\"pod\": {\"affinity\": {}, \"env\": [{\"name\": \"A\"}], \"labels\": {\"empty\": \"\"}}}",
         "{\"pod\": {\"volumes\": [{\"name\": \"ca\", \"secret\": {\"secretName\": \"ca\"}}], \"volumeMounts\": [{\"name\": \"ca\", \"mountPath\": \"/ca\"}], \"containers\": [{\"name\": \"a\", \"image\": \"a:1\", \"args\": [\"b\"]}]}}",
@@ -171,6 +173,7 @@ abstract class InvalidSpecChecks {
     var columns = SCENARIO.kubectl("get kv").lines().findFirst().orElse("");
     assertEquals(
         "NAME READY DESIRED AVAILABLE DEGRADED HIBERNATED LEADER VERSION SECURITY OPERATION AGE",
-        columns.strip().replaceAll(" +", " ")); assertEquals("Open", CLUSTER.field("security"));
+        columns.strip().replaceAll(" +", " "));
+    assertEquals("Open", CLUSTER.field("security"));
   }
 }

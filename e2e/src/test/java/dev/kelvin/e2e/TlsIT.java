@@ -42,7 +42,8 @@ class TlsIT {
   void noRequestFails() {
     var plain = Checker.start(SCENARIO, "demo");
     var took = Stopwatch.start();
-    change("{\"optional\": true}"); assertEquals("Open", CLUSTER.field("security"));
+    change("{\"optional\": true}");
+    assertEquals("Open", CLUSTER.field("security"));
     System.out.printf("TLS beside none: %s; %s%n", took, plain.finish());
 
     SCENARIO.kubectl("delete secret demo-ca-tls");
@@ -72,7 +73,7 @@ class TlsIT {
     var metrics = SCENARIO.kubectl("exec demo-0 -- wget -q -O - http://127.0.0.1:2381/metrics");
     assertTrue(metrics.contains("kelvin_certificate_expiration_timestamp_seconds"), metrics);
     assertEquals("TLS", CLUSTER.field("security"));
-assertTrue(SCENARIO.kubectl("get kv demo -o wide").contains("CERTIFICATES-EXPIRE"));
+    assertTrue(SCENARIO.kubectl("get kv demo -o wide").contains("CERTIFICATES-EXPIRE"));
 
     change("null");
     assertEquals("greeting\nhello\n", SCENARIO.kubectl("exec demo-0 -- kelvin get greeting"));

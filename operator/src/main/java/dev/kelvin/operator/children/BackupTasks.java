@@ -24,9 +24,15 @@ public final class BackupTasks {
   /** More than the old cluster can have written after its last backup. */
   private static final long SKIPPED_REVISIONS = 1_000_000_000;
 
+  /** The longest time that the command line gives a connection attempt. */
+  private static final int ATTEMPT_SECONDS = 5;
+
   private BackupTasks() {}
 
   public static TaskObject writer(TaskBuilder builder, Backup backup) {
+    var effective = Effective.of(builder.cluster());
+    // With a certificate from the spec, each pod is an endpoint, and gets its share of the time.
+    var timeout = effective.certificate().map(_ -> ATTEMPT_SECONDS * effective.replicas() + "s");
     var writer =
         builder.deployment(
             Task.BACKUP,
@@ -36,6 +42,7 @@ public final class BackupTasks {
                 .option("retention", backup.retention())
                 .option("continuous", backup.continuous())
                 .option("test-schedule", backup.testSchedule())
+                .option("timeout", timeout.orElse(null))
                 .file(IDENTITY, backup.identitySecretName(), IDENTITY)
                 .option("listen", "0.0.0.0:" + Names.HTTP_PORT)
                 // When the namespace is deleted, the nodes take writes for that long.
