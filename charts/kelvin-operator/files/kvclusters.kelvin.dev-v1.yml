@@ -30,12 +30,20 @@ spec:
       name: Degraded
       priority: 0
       type: string
+    - jsonPath: .status.conditions[?(@.type=="Hibernated")].status
+      name: Hibernated
+      priority: 0
+      type: string
     - jsonPath: .status.leader
       name: Leader
       priority: 0
       type: string
     - jsonPath: .status.version
       name: Version
+      priority: 0
+      type: string
+    - jsonPath: .status.security
+      name: Security
       priority: 0
       type: string
     - jsonPath: .status.operation.kind
@@ -523,6 +531,11 @@ spec:
                 maximum: 3.0
                 minimum: 1.0
                 type: integer
+              hibernate:
+                description: 'If true, the pods stop and the volumes stay. With spec.backup,
+                  a last snapshot is saved first. Set it to false to wake the cluster.
+                  Default: false.'
+                type: boolean
               image:
                 description: Image to use instead of the default one, for example
                   from your own registry. It cannot be combined with version. A change
@@ -739,7 +752,8 @@ spec:
                       rule: self.all(p, has(p.ipBlock) != (has(p.podSelector) || has(p.namespaceSelector)))
                 type: object
               node:
-                description: Settings of the nodes. A change causes a rolling update.
+                description: Settings of the nodes. Sizes also take the units of Kubernetes,
+                  such as 8Gi. A change causes a rolling update.
                 properties:
                   autoCompactionMode:
                     description: 'What automatic compaction keeps: a time (periodic,
@@ -750,24 +764,24 @@ spec:
                     type: string
                   autoCompactionRetention:
                     description: 'History that automatic compaction keeps: a time
-                      such as 1h or 30m, a number of hours, or a number of revisions.
+                      such as 30m, 1h or 1d, a number of hours, or a number of revisions.
                       0, the default, keeps everything.'
                     maxLength: 16
-                    pattern: ^([0-9]+|([0-9]+(\.[0-9]+)?(ms|s|m|h))+)$
+                    pattern: ^([0-9]+|([0-9]+(\.[0-9]+)?(ms|s|m|h)|[0-9]{1,3}d)+)$
                     type: string
                   corruptCheckTime:
                     description: Time between two checks of a node's data for damage,
                       for example 6h (the default). 0 turns them off. Nodes before
                       0.3.0 do not start with this field.
                     maxLength: 16
-                    pattern: ^(0|[1-9][0-9]*(s|m|h))$
+                    pattern: ^(0|[1-9][0-9]*(s|m|h)|[1-9][0-9]{0,2}d)$
                     type: string
                   diskReserve:
                     description: Free disk space for deletes and compaction, for example
                       256MiB. With less, writes that add data are refused. The default
                       follows the volume and the store.
                     maxLength: 16
-                    pattern: ^[0-9]+(\.[0-9]+)?(B|KiB|MiB|GiB)?$
+                    pattern: ^[0-9]+(\.[0-9]+)?(B|KiB|MiB|GiB|Ki|Mi|Gi|Ti|k|M|G|T)?$
                     type: string
                   electionTimeout:
                     description: Time without a heartbeat after which a new leader
@@ -800,19 +814,19 @@ spec:
                       that lag, for example 256MiB. Default: that, or less on a small
                       volume.'
                     maxLength: 16
-                    pattern: ^[0-9]+(\.[0-9]+)?(B|KiB|MiB|GiB)?$
+                    pattern: ^[0-9]+(\.[0-9]+)?(B|KiB|MiB|GiB|Ki|Mi|Gi|Ti|k|M|G|T)?$
                     type: string
                   logSegmentSize:
                     description: 'Size of one file of the Raft log, for example 64MiB.
                       Default: that, or less on a small volume.'
                     maxLength: 16
-                    pattern: ^[0-9]+(\.[0-9]+)?(B|KiB|MiB|GiB)?$
+                    pattern: ^[0-9]+(\.[0-9]+)?(B|KiB|MiB|GiB|Ki|Mi|Gi|Ti|k|M|G|T)?$
                     type: string
                   maxRequestBytes:
                     description: Largest size of a request that changes data, for
                       example 1.5MiB (the default).
                     maxLength: 16
-                    pattern: ^[0-9]+(\.[0-9]+)?(B|KiB|MiB|GiB)?$
+                    pattern: ^[0-9]+(\.[0-9]+)?(B|KiB|MiB|GiB|Ki|Mi|Gi|Ti|k|M|G|T)?$
                     type: string
                   maxTxnOps:
                     description: 'Largest number of operations in a transaction. Default:
@@ -826,7 +840,7 @@ spec:
                       refused until somebody disarms it. With 0, the default, only
                       the disk limits the store.
                     maxLength: 16
-                    pattern: ^[0-9]+(\.[0-9]+)?(B|KiB|MiB|GiB)?$
+                    pattern: ^[0-9]+(\.[0-9]+)?(B|KiB|MiB|GiB|Ki|Mi|Gi|Ti|k|M|G|T)?$
                     type: string
                   requestLog:
                     description: What the request log of the pods has beside refused
@@ -866,21 +880,21 @@ spec:
                     description: Largest number of bytes a second for each snapshot
                       to another member, for example 100MiB (the default).
                     maxLength: 16
-                    pattern: ^[0-9]+(\.[0-9]+)?(B|KiB|MiB|GiB)?$
+                    pattern: ^[0-9]+(\.[0-9]+)?(B|KiB|MiB|GiB|Ki|Mi|Gi|Ti|k|M|G|T)?$
                     type: string
                   storeCacheSize:
                     description: 'Memory for blocks read from the store, for example
                       64MiB. Default: a share of the memory limit, or of the machine''s
                       memory if there is no limit.'
                     maxLength: 16
-                    pattern: ^[0-9]+(\.[0-9]+)?(B|KiB|MiB|GiB)?$
+                    pattern: ^[0-9]+(\.[0-9]+)?(B|KiB|MiB|GiB|Ki|Mi|Gi|Ti|k|M|G|T)?$
                     type: string
                   storeMemtableSize:
                     description: 'Memory for data that the store has not flushed,
                       for example 64MiB. Default: a share of the memory limit, or
                       of the machine''s memory if there is no limit.'
                     maxLength: 16
-                    pattern: ^[0-9]+(\.[0-9]+)?(B|KiB|MiB|GiB)?$
+                    pattern: ^[0-9]+(\.[0-9]+)?(B|KiB|MiB|GiB|Ki|Mi|Gi|Ti|k|M|G|T)?$
                     type: string
                 type: object
               paused:
@@ -2401,6 +2415,9 @@ spec:
             - message: 'an etcd with TLS needs tls: {} or auth: {} in this spec, or
                 everybody could read its keys here'
               rule: has(self.auth) || has(self.tls) || !self.?bootstrap.fromEtcd.tlsSecretName.hasValue()
+            - message: 'hibernate needs volumes: with storage.ephemeral, the data
+                would end with the pods'
+              rule: '!self.?hibernate.orValue(false) || !self.?storage.ephemeral.hasValue()'
           status:
             default:
               conditions: []
@@ -2497,11 +2514,13 @@ spec:
                 description: ID of the cluster, in hexadecimal.
                 type: string
               conditions:
-                description: 'Ready: the cluster serves and matches its spec. Available:
-                  clients can read and write. Progressing: an operation is in progress.
-                  Degraded: something is wrong; the message says what, and what to
-                  do. Stalled: the operator cannot continue until somebody does something.
-                  AtRisk: the cluster works, but somebody should act soon.'
+                description: 'Ready: the cluster matches its spec, and serves unless
+                  it hibernates. Available: clients can read and write. Progressing:
+                  an operation is in progress. Degraded: something is wrong; the message
+                  says what, and what to do. Stalled: the operator cannot continue
+                  until somebody does something. AtRisk: the cluster works, but somebody
+                  should act soon. Hibernated: the pods are stopped, as spec.hibernate
+                  asks.'
                 items:
                   properties:
                     lastTransitionTime:
@@ -2598,7 +2617,7 @@ spec:
                     type: string
                   kind:
                     description: Found, Replace, ScaleUp, ScaleDown, ResizeVolumes,
-                      Rollout or Recover.
+                      Rollout, Recover or Hibernate.
                     type: string
                   members:
                     description: Number of members that the cluster is to have during
@@ -2660,6 +2679,11 @@ spec:
                     description: Time of the state.
                     type: string
                 type: object
+              security:
+                description: 'What the operator has clients show: a certificate (TLS),
+                  a login (Auth), or both (TLS+Auth). Open means that everybody who
+                  can connect may read and write.'
+                type: string
               selector:
                 description: Selector of the pods, for kubectl scale and autoscalers.
                 type: string
@@ -2707,6 +2731,77 @@ spec:
             success: then a snapshot is the way back to etcd'
           rule: '!self.spec.?bootstrap.fromEtcd.abandon.orValue(false) || oldSelf.spec.?bootstrap.fromEtcd.abandon.orValue(false)
             || !(self.?status.migration.phase.orValue('''') in [''CuttingOver'', ''Done''])'
+        - fieldPath: .spec.backup.schedule
+          message: backup.schedule has the five fields of cron, such as '30 2 * *
+            *', or is @hourly, @daily, @weekly or @monthly
+          rule: '!self.spec.?backup.schedule.hasValue() || self.?status.observedGeneration.orValue(-1)
+            >= 0 || self.spec.backup.schedule.matches(''^(@(hourly|daily|weekly|monthly)|[[:space:]]*([^[:space:]]+[[:space:]]+){4}[^[:space:]]+[[:space:]]*)$'')
+            || self.spec.backup.schedule.contains(''||'')'
+        - fieldPath: .spec.backup.schedule
+          message: backup.schedule has the five fields of cron, such as '30 2 * *
+            *', or is @hourly, @daily, @weekly or @monthly
+          rule: '!self.spec.?backup.schedule.hasValue() || oldSelf.spec.?backup.schedule.hasValue()
+            && oldSelf.spec.backup.schedule == self.spec.backup.schedule || self.spec.backup.schedule.matches(''^(@(hourly|daily|weekly|monthly)|[[:space:]]*([^[:space:]]+[[:space:]]+){4}[^[:space:]]+[[:space:]]*)$'')
+            || self.spec.backup.schedule.contains(''||'')'
+        - fieldPath: .spec.backup.testSchedule
+          message: backup.testSchedule has the five fields of cron, such as '30 2
+            * * *', or is @hourly, @daily, @weekly or @monthly, or never
+          rule: '!self.spec.?backup.testSchedule.hasValue() || self.?status.observedGeneration.orValue(-1)
+            >= 0 || self.spec.backup.testSchedule == ''never'' || self.spec.backup.testSchedule.matches(''^(@(hourly|daily|weekly|monthly)|[[:space:]]*([^[:space:]]+[[:space:]]+){4}[^[:space:]]+[[:space:]]*)$'')
+            || self.spec.backup.testSchedule.contains(''||'')'
+        - fieldPath: .spec.backup.testSchedule
+          message: backup.testSchedule has the five fields of cron, such as '30 2
+            * * *', or is @hourly, @daily, @weekly or @monthly, or never
+          rule: '!self.spec.?backup.testSchedule.hasValue() || oldSelf.spec.?backup.testSchedule.hasValue()
+            && oldSelf.spec.backup.testSchedule == self.spec.backup.testSchedule ||
+            self.spec.backup.testSchedule == ''never'' || self.spec.backup.testSchedule.matches(''^(@(hourly|daily|weekly|monthly)|[[:space:]]*([^[:space:]]+[[:space:]]+){4}[^[:space:]]+[[:space:]]*)$'')
+            || self.spec.backup.testSchedule.contains(''||'')'
+        - fieldPath: .spec.backup.retention
+          message: backup.retention is a time above zero, such as 36h or 7d
+          rule: '!self.spec.?backup.retention.hasValue() || self.?status.observedGeneration.orValue(-1)
+            >= 0 || self.spec.backup.retention.matches(''^([1-9][0-9]{0,4}d|.*[1-9].*[hms])$'')'
+        - fieldPath: .spec.backup.retention
+          message: backup.retention is a time above zero, such as 36h or 7d
+          rule: '!self.spec.?backup.retention.hasValue() || oldSelf.spec.?backup.retention.hasValue()
+            && oldSelf.spec.backup.retention == self.spec.backup.retention || self.spec.backup.retention.matches(''^([1-9][0-9]{0,4}d|.*[1-9].*[hms])$'')'
+        - fieldPath: .spec.bootstrap.fromBackup.at
+          message: bootstrap.fromBackup.at is a time that exists, such as 2027-01-02T14:02:00+01:00,
+            or a revision
+          rule: '!self.spec.?bootstrap.fromBackup.at.hasValue() || self.?status.observedGeneration.orValue(-1)
+            >= 0 || self.spec.bootstrap.fromBackup.at.matches(''^([0-9]+$|[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9](:[0-5][0-9]([.][0-9]*)?)?[-+Z])'')'
+        - fieldPath: .spec.bootstrap.fromBackup.at
+          message: bootstrap.fromBackup.at is a time that exists, such as 2027-01-02T14:02:00+01:00,
+            or a revision
+          rule: '!self.spec.?bootstrap.fromBackup.at.hasValue() || oldSelf.spec.?bootstrap.fromBackup.at.hasValue()
+            && oldSelf.spec.bootstrap.fromBackup.at == self.spec.bootstrap.fromBackup.at
+            || self.spec.bootstrap.fromBackup.at.matches(''^([0-9]+$|[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9](:[0-5][0-9]([.][0-9]*)?)?[-+Z])'')'
+        - fieldPath: .spec.resources.limits.memory
+          message: 'resources.limits.memory is too small to start: write a unit such
+            as 512Mi or 2Gi, because m means thousandths of a byte'
+          rule: '!self.spec.?resources.limits.memory.hasValue() || self.?status.observedGeneration.orValue(-1)
+            >= 0 || !isQuantity(string(self.spec.resources.limits.memory)) || !quantity(string(self.spec.resources.limits.memory)).isGreaterThan(quantity(''0''))
+            || quantity(string(self.spec.resources.limits.memory)).isGreaterThan(quantity(''16Mi''))'
+        - fieldPath: .spec.resources.limits.memory
+          message: 'resources.limits.memory is too small to start: write a unit such
+            as 512Mi or 2Gi, because m means thousandths of a byte'
+          rule: '!self.spec.?resources.limits.memory.hasValue() || oldSelf.spec.?resources.limits.memory.hasValue()
+            && oldSelf.spec.resources.limits.memory == self.spec.resources.limits.memory
+            || !isQuantity(string(self.spec.resources.limits.memory)) || !quantity(string(self.spec.resources.limits.memory)).isGreaterThan(quantity(''0''))
+            || quantity(string(self.spec.resources.limits.memory)).isGreaterThan(quantity(''16Mi''))'
+        - fieldPath: .spec.taskResources.limits.memory
+          message: 'taskResources.limits.memory is too small to start: write a unit
+            such as 512Mi or 2Gi, because m means thousandths of a byte'
+          rule: '!self.spec.?taskResources.limits.memory.hasValue() || self.?status.observedGeneration.orValue(-1)
+            >= 0 || !isQuantity(string(self.spec.taskResources.limits.memory)) ||
+            !quantity(string(self.spec.taskResources.limits.memory)).isGreaterThan(quantity(''0''))
+            || quantity(string(self.spec.taskResources.limits.memory)).isGreaterThan(quantity(''16Mi''))'
+        - fieldPath: .spec.taskResources.limits.memory
+          message: 'taskResources.limits.memory is too small to start: write a unit
+            such as 512Mi or 2Gi, because m means thousandths of a byte'
+          rule: '!self.spec.?taskResources.limits.memory.hasValue() || oldSelf.spec.?taskResources.limits.memory.hasValue()
+            && oldSelf.spec.taskResources.limits.memory == self.spec.taskResources.limits.memory
+            || !isQuantity(string(self.spec.taskResources.limits.memory)) || !quantity(string(self.spec.taskResources.limits.memory)).isGreaterThan(quantity(''0''))
+            || quantity(string(self.spec.taskResources.limits.memory)).isGreaterThan(quantity(''16Mi''))'
     served: true
     storage: true
     subresources:
