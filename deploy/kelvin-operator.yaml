@@ -2803,29 +2803,31 @@ spec:
           message: 'resources.limits.memory is too small to start: write a unit such
             as 512Mi or 2Gi, because m means thousandths of a byte'
           rule: '!self.spec.?resources.limits.memory.hasValue() || self.?status.observedGeneration.orValue(-1)
-            >= 0 || !isQuantity(string(self.spec.resources.limits.memory)) || !quantity(string(self.spec.resources.limits.memory)).isGreaterThan(quantity(''0''))
-            || quantity(string(self.spec.resources.limits.memory)).isGreaterThan(quantity(''16Mi''))'
+            >= 0 || !isQuantity(string(self.spec.resources.limits[''memory''])) ||
+            !quantity(string(self.spec.resources.limits[''memory''])).isGreaterThan(quantity(''0''))
+            || quantity(string(self.spec.resources.limits[''memory''])).isGreaterThan(quantity(''16Mi''))'
         - fieldPath: .spec.resources.limits.memory
           message: 'resources.limits.memory is too small to start: write a unit such
             as 512Mi or 2Gi, because m means thousandths of a byte'
           rule: '!self.spec.?resources.limits.memory.hasValue() || oldSelf.spec.?resources.limits.memory.hasValue()
-            && oldSelf.spec.resources.limits.memory == self.spec.resources.limits.memory
-            || !isQuantity(string(self.spec.resources.limits.memory)) || !quantity(string(self.spec.resources.limits.memory)).isGreaterThan(quantity(''0''))
-            || quantity(string(self.spec.resources.limits.memory)).isGreaterThan(quantity(''16Mi''))'
+            && oldSelf.spec.resources.limits[''memory''] == self.spec.resources.limits[''memory'']
+            || !isQuantity(string(self.spec.resources.limits[''memory''])) || !quantity(string(self.spec.resources.limits[''memory''])).isGreaterThan(quantity(''0''))
+            || quantity(string(self.spec.resources.limits[''memory''])).isGreaterThan(quantity(''16Mi''))'
         - fieldPath: .spec.taskResources.limits.memory
           message: 'taskResources.limits.memory is too small to start: write a unit
             such as 512Mi or 2Gi, because m means thousandths of a byte'
           rule: '!self.spec.?taskResources.limits.memory.hasValue() || self.?status.observedGeneration.orValue(-1)
-            >= 0 || !isQuantity(string(self.spec.taskResources.limits.memory)) ||
-            !quantity(string(self.spec.taskResources.limits.memory)).isGreaterThan(quantity(''0''))
-            || quantity(string(self.spec.taskResources.limits.memory)).isGreaterThan(quantity(''16Mi''))'
+            >= 0 || !isQuantity(string(self.spec.taskResources.limits[''memory'']))
+            || !quantity(string(self.spec.taskResources.limits[''memory''])).isGreaterThan(quantity(''0''))
+            || quantity(string(self.spec.taskResources.limits[''memory''])).isGreaterThan(quantity(''16Mi''))'
         - fieldPath: .spec.taskResources.limits.memory
           message: 'taskResources.limits.memory is too small to start: write a unit
             such as 512Mi or 2Gi, because m means thousandths of a byte'
           rule: '!self.spec.?taskResources.limits.memory.hasValue() || oldSelf.spec.?taskResources.limits.memory.hasValue()
-            && oldSelf.spec.taskResources.limits.memory == self.spec.taskResources.limits.memory
-            || !isQuantity(string(self.spec.taskResources.limits.memory)) || !quantity(string(self.spec.taskResources.limits.memory)).isGreaterThan(quantity(''0''))
-            || quantity(string(self.spec.taskResources.limits.memory)).isGreaterThan(quantity(''16Mi''))'
+            && oldSelf.spec.taskResources.limits[''memory''] == self.spec.taskResources.limits[''memory'']
+            || !isQuantity(string(self.spec.taskResources.limits[''memory''])) ||
+            !quantity(string(self.spec.taskResources.limits[''memory''])).isGreaterThan(quantity(''0''))
+            || quantity(string(self.spec.taskResources.limits[''memory''])).isGreaterThan(quantity(''16Mi''))'
     served: true
     storage: true
     subresources:

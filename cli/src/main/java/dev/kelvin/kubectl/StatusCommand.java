@@ -32,7 +32,10 @@ final class StatusCommand {
         .problems()
         .forEach(
             problem -> text.append("  %s: %s\n".formatted(problem.reason(), problem.message())));
-    return text + "\n" + facts(cluster.resource()) + "\n" + members(cluster.resource(), status);
+    text.append("\n").append(facts(cluster.resource()));
+    return cluster.is("Hibernated")
+        ? text.toString()
+        : text + "\n" + members(cluster.resource(), status);
   }
 
   private static String verdict(Cluster cluster, ClusterStatus status) {

@@ -126,6 +126,14 @@ class BackupIT {
     DEMO.patch("{\"hibernate\": false}");
     OUTSIDE.kubectl("exec versitygw -- mkdir /data/backups");
     DEMO.awaitSettled(3);
+
+    var writer = "get deployment demo-backup -o jsonpath={.metadata.generation}";
+    var generation = SCENARIO.kubectl(writer);
+    DEMO.patch("{\"backup\": {\"timeZone\": \"Europe/Berln\"}}");
+    DEMO.awaitSaid("Degraded", "BackupFails", "spec.backup.timeZone is \"Europe/Berln\"");
+    DEMO.patch("{\"backup\": {\"timeZone\": \"Europe/Berlin\"}}");
+    DEMO.awaitSettled(3);
+    assertEquals(generation, SCENARIO.kubectl(writer), "the writer was replaced");
   }
 
   private static void aSnapshotIsTakenOnRequest() {

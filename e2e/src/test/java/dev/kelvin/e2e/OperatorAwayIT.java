@@ -48,7 +48,7 @@ class OperatorAwayIT {
     operator("wait pod -l app.kubernetes.io/name=%s --for=delete --timeout=60s");
 
     SCENARIO.kubectl("scale kv/demo --replicas 3");
-    kelvin("get served");
+    kelvin("get --prefix served --count-only");
     assertEquals(pods, cluster.pods(), "nobody is there to do it");
 
     var took = Stopwatch.start();

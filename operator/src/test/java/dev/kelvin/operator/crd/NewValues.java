@@ -52,7 +52,7 @@ final class NewValues {
       for (var exemption :
           List.of(
               "self.?status.observedGeneration.orValue(-1) >= 0",
-              "%s && %s == %s".formatted(isSet(old), old, value))) {
+              "%s && %s == %s".formatted(isSet(old), sized(old), sized(value)))) {
         cluster
             .getXKubernetesValidations()
             .add(
@@ -60,12 +60,19 @@ final class NewValues {
                     .withRule(
                         "!%s || %s || %s"
                             .formatted(
-                                isSet(value), exemption, rule.condition().replace("VALUE", value)))
+                                isSet(value),
+                                exemption,
+                                rule.condition().replace("VALUE", sized(value))))
                     .withMessage(rule.field() + " " + rule.message())
                     .withFieldPath(".spec." + rule.field())
                     .build());
       }
     }
+  }
+
+  /** The API server knows the largest size of a map's value only if it is taken by its index. */
+  private static String sized(String path) {
+    return path.replace("limits.memory", "limits['memory']");
   }
 
   private static String isSet(String path) {

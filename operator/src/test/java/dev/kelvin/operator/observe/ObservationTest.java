@@ -118,6 +118,14 @@ class ObservationTest {
   }
 
   @Test
+  void aWokenClusterCountsAsJustStarted() {
+    var woken =
+        "status: {conditions: [{type: Hibernated, status: 'False', lastTransitionTime: '2026-02-01T00:00:00Z'}]}";
+    assertEquals(Instant.parse("2026-01-01T00:00:00Z"), facts(CLUSTER, SET).started());
+    assertEquals(Instant.parse("2026-02-01T00:00:00Z"), facts(CLUSTER + woken, SET).started());
+  }
+
+  @Test
   void theStatefulSetIsConverted() {
     var set = facts(CLUSTER, SET).statefulSet().orElseThrow();
     assertEquals(5, set.replicas());
