@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.util.concurrent.Futures;
 import dev.kelvin.checker.process.NodeProcess;
-import dev.kelvin.cli.Commands;
-import dev.kelvin.cli.Main;
 import dev.kelvin.proto.etcdserverpb.KVGrpc;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
@@ -16,14 +14,10 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;
-import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
-import java.io.PrintStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -56,23 +50,10 @@ class TenantsIT {
     node = cluster.nodes.getLast();
   }
 
-  /** Runs a command in this process, and checks its exit code and a part of its output. */
   private static String kelvin(String user, int exit, String line, String part) {
-    var out = new ByteArrayOutputStream();
     var environment =
         Map.of("KELVIN_ENDPOINTS", node.clientAddress(), "KELVIN_USER", user + ":" + PASSWORD);
-    int actual =
-        Main.run(
-            Commands.KELVIN,
-            line.split(" ", -1),
-            environment,
-            InputStream.nullInputStream(),
-            out,
-            new PrintStream(out, true, StandardCharsets.UTF_8));
-    var text = out.toString(StandardCharsets.UTF_8);
-    assertEquals(exit, actual, text);
-    assertTrue(text.contains(part), text);
-    return text;
+    return InProcessCommand.run(environment, exit, line, part);
   }
 
   private static void addTenant(String name, String limits) {

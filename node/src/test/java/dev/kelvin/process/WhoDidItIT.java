@@ -11,15 +11,10 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.kelvin.checker.process.FreePorts;
 import dev.kelvin.checker.process.NodeProcess;
-import dev.kelvin.cli.Commands;
-import dev.kelvin.cli.Main;
 import dev.kelvin.proto.etcdserverpb.KVGrpc;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.store.Feed;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -96,25 +91,10 @@ class WhoDidItIT {
     other.close();
   }
 
-  /** Runs a command in this process, and checks its exit code and parts of its output. */
   private static String kelvin(String user, int exit, String line, String... parts) {
-    var out = new ByteArrayOutputStream();
     var environment =
         Map.of("KELVIN_ENDPOINTS", node.clientAddress(), "KELVIN_USER", user + ":" + PASSWORD);
-    int actual =
-        Main.run(
-            Commands.KELVIN,
-            line.split(" ", -1),
-            environment,
-            InputStream.nullInputStream(),
-            out,
-            new PrintStream(out, true, UTF_8));
-    var text = out.toString(UTF_8);
-    assertEquals(exit, actual, text);
-    for (var part : parts) {
-      assertTrue(text.contains(part), text);
-    }
-    return text;
+    return InProcessCommand.run(environment, exit, line, parts);
   }
 
   private static KVGrpc.KVBlockingStub kv(String user, NodeProcess at) {

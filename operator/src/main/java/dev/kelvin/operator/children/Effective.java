@@ -30,7 +30,7 @@ public final class Effective {
   private static final KvClusterSpec EMPTY =
       new KvClusterSpec(
           null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-          null, null, null, null, null, null);
+          null, null, null, null, null, null, null);
   private static final Storage STORAGE =
       new Storage("10Gi", null, null, Storage.AfterUse.Retain, Storage.AfterUse.Retain);
   private static final PodExtras POD =
