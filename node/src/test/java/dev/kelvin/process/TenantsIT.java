@@ -101,7 +101,7 @@ shop  shop/   14 B of 8.0 GiB  1 of 1  1 of 1  0        -
 
     kelvin("shop", 1, "tenant set shop --max-keys 0", "permission denied");
     kelvin("root", 1, "tenant add all --prefix sh", "overlaps shop/");
-    kelvin("root", 1, "tenant set shoop --max-keys 0", "there is no tenant shoop");
+    kelvin("root", 3, "tenant set shoop --max-keys 0", "there is no tenant shoop");
     kelvin("root", 2, "tenant set shop --max-bytes 512m", "must be a size like");
     kelvin("root", 2, "tenant add all", "needs a --prefix");
     kelvin("root", 0, "tenant set shop --max-keys 0", "updated");
@@ -128,7 +128,7 @@ shop  shop/   14 B of 8.0 GiB  1 of 1  1 of 1  0        -
   @Test
   void theWriteRateHoldsAcrossMembers() {
     addTenant("fast", "--max-write-rate 1KiB");
-    kv("fast", cluster.nodes.getFirst()).put(Feed.put("fast/k", "v"));
+    cluster.nodes.forEach(member -> kv("fast", member).put(Feed.put("fast/k", "v")));
     kv("fast", node).put(Feed.put("fast/k", "v".repeat(500_000)));
     for (var member : cluster.nodes) {
       var kv = kv("fast", member);
