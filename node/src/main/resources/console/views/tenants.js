@@ -13,7 +13,7 @@ export function TenantsView() {
         : html`<${Table} head=${html`<th>Tenant</th><th class="main">Prefix</th><th class="number">Size</th><th class="number">Keys</th><th class="number">Leases</th><th class="number">Watches here</th><th class="number">Write limit</th>`}>
           ${tenants.map(
             (tenant) => html`<tr key=${tenant.name}>
-            <td>${tenant.name} ${tenant.counting && html`<span class="muted">counting…</span>`}</td>
+            <td>${tenant.name}${tenant.counting && html` <span class="muted">counting…</span>`}</td>
             <td><${Name} of=${tenant.prefix} /></td>
             <${Quota} ...${tenant.bytes} format=${size} />
             <${Quota} ...${tenant.keys} format=${number} />
