@@ -333,8 +333,16 @@ public record ApiError(int code, String text) {
   }
 
   /** A tenant has written more than its limit, and has to wait. */
-  public static ApiError tenantTooFast(String name, String text) {
-    return new ApiError(RESOURCE_EXHAUSTED, "kelvin: tenant " + name + TOO_FAST + text);
+  public static ApiError tenantTooFast(String name, String limit, long waitSeconds) {
+    return new ApiError(
+        RESOURCE_EXHAUSTED,
+        "kelvin: tenant %s%sits limit is %s a second; try again in %d s"
+            .formatted(name, TOO_FAST, limit, waitSeconds));
+  }
+
+  /** Returns how long a client should wait before it repeats a request that can succeed later. */
+  public long waitSeconds() {
+    return isTenantTooFast(text) ? Long.parseLong(text.replaceAll(".* (\\d+) s", "$1")) : 1;
   }
 
   /** Whether a text is that of {@link #tenantTooFast}. */

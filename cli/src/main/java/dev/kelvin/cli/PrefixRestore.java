@@ -117,6 +117,21 @@ public final class PrefixRestore {
     if (preview.writes() == 0) {
       return Exit.OK;
     }
+    // One transaction is refused as a whole.
+    var rooms = preview.isAtomic() ? List.<TenantRoom>of() : TenantRoom.within(range, session);
+    // After an earlier preview, the usage can have some of the changes already.
+    if (!rooms.isEmpty() && earlierRevision == 0) {
+      Change.between(
+          previewed,
+          source,
+          range,
+          wanted(
+              change ->
+                  leases
+                      .writable(change)
+                      .ifPresent(writable -> rooms.forEach(room -> room.add(writable)))));
+      rooms.forEach(TenantRoom::check);
+    }
     if (dryRun) {
       if (!session.json()) {
         session.println("To write this, replace --dry-run with " + howToWrite);
@@ -129,11 +144,7 @@ public final class PrefixRestore {
       var writer =
           new RestoreWriter(
               session, leases, deletions, maxOperations, preview, revision, sourceRevision != 0);
-      write(
-          previewed,
-          source,
-          writer,
-          !preview.isAtomic() && TenantCommands.limitsSize(session, range));
+      write(previewed, source, writer, !rooms.isEmpty());
       writer.report();
     }
     return Exit.OK;

@@ -3,7 +3,6 @@ package dev.kelvin.cli;
 import com.google.protobuf.ByteString;
 import dev.kelvin.cli.argument.Sizes;
 import dev.kelvin.client.Method;
-import dev.kelvin.client.ServerException;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
 final class TenantCommands {
   private static final String SERVICE = "/kelvin.tenant.v1.Tenants/";
   private static final String LACK = "have tenants";
-  private static final Method<TenantListRequest, TenantList> LIST =
+  static final Method<TenantListRequest, TenantList> LIST =
       new Method<>(SERVICE + "List", TenantList.parser(), true, true);
 
   private record Limit(Option option, ObjLongConsumer<Tenant.Builder> field) {}
@@ -63,7 +62,7 @@ final class TenantCommands {
                   "NAME",
                   TenantCommands::add,
                   "Adds a tenant.",
-                  "A user belongs to it if all the user's rights lie within its prefix.")
+                  "A user belongs to it if the user can write only within its prefix.")
               .with(Option.value("--prefix", "PREFIX", "The keys of the tenant, such as /shop/."))
               .with(OPTIONS),
           Command.<Action>of(
@@ -147,7 +146,8 @@ final class TenantCommands {
       session.println(json.toString());
       return Exit.OK;
     }
-    var table = new Table("NAME", "PREFIX", "SIZE", "KEYS", "LEASES", "WATCHES", "MAX WRITE RATE");
+    var table =
+        new Table("NAME", "PREFIX", "USERS", "SIZE", "KEYS", "LEASES", "WATCHES", "MAX WRITE RATE");
     for (var usage : tenants) {
       var tenant = usage.getTenant();
       var least = usage.getCounting() ? ">" : "";
@@ -155,6 +155,7 @@ final class TenantCommands {
       table.row(
           tenant.getName(),
           Bytes.readable(tenant.getPrefix()),
+          Long.toString(usage.getUsers()),
           least + of(usage.getBytes(), tenant.getMaxBytes(), Bytes::size),
           least + of(usage.getKeys(), tenant.getMaxKeys(), Long::toString),
           of(usage.getLeases(), tenant.getMaxLeases(), Long::toString),
@@ -165,30 +166,6 @@ final class TenantCommands {
     return Exit.OK;
   }
 
-  /** Whether a range has keys of a tenant with a limit for its bytes or keys. */
-  static boolean limitsSize(Session session, Keys.Range range) {
-    try {
-      return session
-          .client()
-          .call(LIST, TenantListRequest.getDefaultInstance())
-          .getTenantsList()
-          .stream()
-          .map(TenantUsage::getTenant)
-          .filter(tenant -> tenant.getMaxBytes() > 0 || tenant.getMaxKeys() > 0)
-          .map(Tenant::getPrefix)
-          .anyMatch(
-              prefix ->
-                  range.key().startsWith(prefix)
-                      || prefix.startsWith(range.key())
-                      || range.isOpenEnded());
-    } catch (ServerException e) {
-      if (e.code() == ServerException.UNIMPLEMENTED) {
-        return false;
-      }
-      throw e;
-    }
-  }
-
   private static String of(long used, long limit, LongFunction<String> text) {
     return text.apply(used) + (limit == 0 ? "" : " of " + text.apply(limit));
   }
@@ -197,6 +174,7 @@ final class TenantCommands {
     var tenant = usage.getTenant();
     json.always("name", tenant.getName())
         .bytes("prefix", tenant.getPrefix())
+        .always("users", usage.getUsers())
         .always("bytes", usage.getBytes())
         .always("keys", usage.getKeys())
         .always("leases", usage.getLeases())

@@ -83,7 +83,7 @@ class TenantApiServersIT {
         .withEnv("KELVIN_MEMORY", "768MiB");
   }
 
-  private ControlPlane tenant(String name) throws IOException {
+  private void addTenant(String name) {
     Stream.of(
             "tenant add N --prefix /N/ --max-bytes 24MiB",
             "role add N",
@@ -92,6 +92,9 @@ class TenantApiServersIT {
             "user add N --no-password",
             "user grant-role N N")
         .forEach(line -> kelvin(line.replace("N", name)));
+  }
+
+  private ControlPlane controlPlane(String name) throws IOException {
     return new ControlPlane(
         network,
         URLS,
@@ -113,13 +116,18 @@ class TenantApiServersIT {
       members = started;
       kelvin("user add root --no-password");
       kelvin("auth enable");
-      try (var loud = tenant("loud");
-          var calm = tenant("calm");
+      addTenant("loud");
+      addTenant("calm");
+      try (var calm = controlPlane("calm");
           var threads = Executors.newSingleThreadExecutor()) {
         var stop = new AtomicBoolean();
         var other = threads.submit(() -> work(calm.kubernetes().client(), stop));
         try {
-          flood(loud.kubernetes().client());
+          String moment;
+          try (var loud = controlPlane("loud")) {
+            moment = flood(loud.kubernetes().client());
+          }
+          restore(moment);
         } finally {
           stop.set(true);
         }
@@ -174,7 +182,8 @@ class TenantApiServersIT {
         .build();
   }
 
-  private void flood(KubernetesClient client) {
+  /** Returns the revision at which the tenant had only its first object. */
+  private static String flood(KubernetesClient client) {
     var maps = client.configMaps().inNamespace("default");
     var moment = client.resource(large("loud-early")).create().getMetadata().getResourceVersion();
     var refusals = new ConcurrentLinkedQueue<String>();
@@ -206,10 +215,15 @@ class TenantApiServersIT {
     maps.withName("loud-early").delete();
     client.resource(large("loud-late")).create();
 
+    return moment;
+  }
+
+  private void restore(String moment) throws IOException {
     var before = kelvin("get /calm/configmaps/default/calm-0 -w json");
     kelvin("undo --prefix /loud/ --yes --at " + moment);
-    Await.until(
-        "it is as it was", PATIENCE, () -> names(client, "loud-"), List.of("loud-early")::equals);
+    try (var loud = controlPlane("loud")) {
+      assertEquals(List.of("loud-early"), names(loud.kubernetes().client(), "loud-"));
+    }
     var after = kelvin("get /calm/configmaps/default/calm-0 -w json");
     assertEquals(before.substring(before.indexOf("kvs")), after.substring(after.indexOf("kvs")));
   }

@@ -1,5 +1,6 @@
 package dev.kelvin.api;
 
+import com.google.common.collect.ImmutableMultiset;
 import dev.kelvin.api.call.Exchange;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.group.TenantCounting;
@@ -19,6 +20,7 @@ import dev.kelvin.store.tenant.Account;
 import dev.kelvin.store.tenant.TenantRules;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
 /** Answers the calls for tenants, as {@link RequestHandler} does those for keys. */
@@ -92,17 +94,26 @@ public final class TenantRequests {
 
   /** Returns what all tenants use, sorted by name. Reads only memory. */
   public static List<TenantUsage> usage(LocalMember member) {
-    return member.reader().tenants().all().stream()
+    var tenants = member.reader().tenants();
+    var auth = member.reader().auth();
+    var users =
+        auth.users().stream()
+            .map(user -> tenants.ofUser(auth, user.getName()))
+            .filter(Objects::nonNull)
+            .collect(ImmutableMultiset.toImmutableMultiset());
+    return tenants.all().stream()
         .sorted(Comparator.comparing(Account::name))
-        .map(account -> usage(account, member))
+        .map(account -> usage(account, users.count(account), member))
         .toList();
   }
 
-  private static TenantUsage usage(Account account, LocalMember member) {
+  private static TenantUsage usage(Account account, int users, LocalMember member) {
     var row = account.row();
     return TenantUsage.newBuilder()
         .setTenant(row.getTenant())
+        .setUsers(users)
         .setBytes(row.getBytes())
+        .setReserveBytes(TenantRules.reserveBytes(row.getTenant().getMaxBytes()))
         .setKeys(row.getKeys())
         .setLeases(member.reader().leaseCount(account.name()))
         .setWatches(member.watches().watchers(account.name()))

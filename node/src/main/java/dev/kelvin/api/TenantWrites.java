@@ -140,9 +140,7 @@ final class TenantWrites {
     }
     refusals.increment();
     return ApiError.tenantTooFast(
-        account.name(),
-        "its limit is %s a second; try again in %d s"
-            .formatted(Bytes.size(rate), (long) (missingBytes / rate) + 1));
+        account.name(), Bytes.size(rate), (long) (missingBytes / rate) + 1);
   }
 
   private boolean fits(Write write) {

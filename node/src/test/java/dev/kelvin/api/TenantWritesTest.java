@@ -71,9 +71,7 @@ class TenantWritesTest {
     inLog.forEach(write -> write.done(new Outcome.PutDone(2)));
     account.publish(account.row(), 1200 + 2300);
 
-    assertEquals(
-        List.of(ApiError.tenantTooFast("a", "its limit is 1000 B a second; try again in 3 s")),
-        put(account, 1).answers());
+    assertEquals(List.of(ApiError.tenantTooFast("a", "1000 B", 3)), put(account, 1).answers());
     assertEquals(List.of(), admit(account, Feed.delete("a", "b")).answers());
     nanos.addAndGet(TimeUnit.SECONDS.toNanos(3));
     assertEquals(List.of(), put(account, 1).answers());

@@ -93,8 +93,8 @@ class TenantsIT {
     kelvin("root", 0, "tenant add other --prefix other/", "Tenant other created");
     assertEquals(
 """
-NAME  PREFIX  SIZE             KEYS    LEASES  WATCHES  MAX WRITE RATE
-shop  shop/   14 B of 8.0 GiB  1 of 1  1 of 1  0        -
+NAME  PREFIX  USERS  SIZE             KEYS    LEASES  WATCHES  MAX WRITE RATE
+shop  shop/   1      14 B of 8.0 GiB  1 of 1  1 of 1  0        -
 """,
         kelvin("shop", 0, "tenant list", ""));
     assertEquals(2, Scrape.of(node).sum("kelvin_tenant_refusals_total", "shop"));
@@ -126,7 +126,7 @@ shop  shop/   14 B of 8.0 GiB  1 of 1  1 of 1  0        -
   }
 
   @Test
-  void theWriteRateHoldsAcrossMembers() {
+  void theWriteRateHoldsAcrossMembers() throws Exception {
     addTenant("fast", "--max-write-rate 1KiB");
     cluster.nodes.forEach(member -> kv("fast", member).put(Feed.put("fast/k", "v")));
     kv("fast", node).put(Feed.put("fast/k", "v".repeat(500_000)));
@@ -140,6 +140,15 @@ shop  shop/   14 B of 8.0 GiB  1 of 1  1 of 1  0        -
               .getMessage()
               .startsWith("RESOURCE_EXHAUSTED: kelvin: tenant fast writes too fast"),
           refusal::getMessage);
+    }
+    var put =
+        HttpRequest.newBuilder(URI.create("http://" + node.httpAddress() + "/v1/kv/fast/k"))
+            .header("Authorization", Logins.token(node, "fast", PASSWORD))
+            .PUT(HttpRequest.BodyPublishers.ofString("v"));
+    try (var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      var response = http.send(put.build(), HttpResponse.BodyHandlers.discarding());
+      assertEquals(429, response.statusCode());
+      assertTrue(response.headers().firstValueAsLong("Retry-After").orElseThrow() > 400);
     }
     kelvin("fast", 0, "del fast/k", "1");
   }
@@ -174,7 +183,13 @@ shop  shop/   14 B of 8.0 GiB  1 of 1  1 of 1  0        -
     long before = putMany(kv, "full/a", 3);
     kv.deleteRange(Feed.delete("full/", "full0"));
     putMany(kv, "full/b", 3);
-    kelvin("full", 0, "undo --prefix full/ --yes --at " + before, "Restored 600 keys");
+    var undo = "undo --prefix full/ --yes --at " + before;
+    kelvin("root", 0, "tenant set full --max-keys 299", "");
+    kelvin("full", 1, undo, "would have 300 keys, and its limit is 299");
+    kelvin("root", 0, "tenant set full --max-keys 300 --max-bytes 2900", "");
+    kelvin("full", 1, undo, "29 B are for small updates");
+    kelvin("root", 0, "tenant set full --max-bytes 2920", "");
+    kelvin("full", 0, undo, "Restored 600 keys");
   }
 
   /** The flood's clients read no responses, which would otherwise take all memory for them. */

@@ -420,10 +420,11 @@ class TenantsTest {
   }
 
   @Test
-  void aUserBelongsToTheTenantWithinWhoseKeysItsRightsLie() {
+  void aUserBelongsToTheTenantWithinWhichItCanWrite() {
     NAMES.forEach(name -> add(tenant(name)));
     feed.run(Users.grant("b", "a"));
-    feed.run(Users.permit("c", Permission.Type.READ, "c/", "d"));
+    feed.run(Users.permit("c", Permission.Type.WRITE, "c/", "d"));
+    feed.run(Users.permit("a", Permission.Type.READ, "shared/", "shared0"));
     assertEquals("a", store.tenants().ofUser(store.auth(), "a").name());
     for (var user : List.of("b", "c", "root", "nobody")) {
       assertNull(store.tenants().ofUser(store.auth(), user), user);

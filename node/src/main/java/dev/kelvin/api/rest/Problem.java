@@ -47,7 +47,10 @@ record Problem(int status, String detail, Map<String, Long> members, Map<String,
   }
 
   static Problem of(ApiError error) {
-    return new Problem(status(error), error.text());
+    var problem = new Problem(status(error), error.text());
+    return problem.passes()
+        ? problem.withHeader("Retry-After", Long.toString(error.waitSeconds()))
+        : problem;
   }
 
   static Problem badRequest(String detail) {

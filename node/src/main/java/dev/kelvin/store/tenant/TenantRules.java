@@ -101,7 +101,7 @@ public final class TenantRules {
    * The last part of the limit is for small updates, without which a full tenant could not clean
    * up.
    */
-  private static long reserveBytes(long maxBytes) {
+  public static long reserveBytes(long maxBytes) {
     return Math.min(maxBytes / 100, MAX_RESERVE_BYTES);
   }
 
@@ -117,8 +117,8 @@ public final class TenantRules {
     if (keys > 0 && tenant.getMaxKeys() > 0 && row.getKeys() + keys > tenant.getMaxKeys()) {
       return ApiError.tenantFull(
           tenant.getName(),
-          "it has %d of %d keys; delete keys, or raise its limit"
-              .formatted(row.getKeys(), tenant.getMaxKeys()));
+          "it has %d of %d keys, and the write adds %d; delete keys, or raise its limit"
+              .formatted(row.getKeys(), tenant.getMaxKeys(), keys));
     }
     long maxBytes = tenant.getMaxBytes();
     boolean small = keys <= 0 && bytes <= SMALL_GROWTH_BYTES;

@@ -2,6 +2,7 @@ package dev.kelvin.store.tenant;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.auth.AuthState;
+import dev.kelvin.proto.authpb.Permission;
 import dev.kelvin.store.model.KeyPrefix;
 import java.util.Arrays;
 import java.util.Collection;
@@ -67,8 +68,9 @@ public final class Tenants {
   }
 
   /**
-   * Returns the tenant to which a user belongs: the user has rights to its keys, and to no other
-   * keys. Single keys that belong to no tenant do not count, because Kubernetes reads one.
+   * Returns the tenant to which a user belongs: the user can write its keys, and no others. For a
+   * user who only reads, those rights decide. Single keys that belong to no tenant do not count,
+   * because Kubernetes reads one.
    */
   public @Nullable Account ofUser(AuthState state, String name) {
     if (isEmpty() || !state.enabled() || state.user(name) == null) {
@@ -89,18 +91,24 @@ public final class Tenants {
     if (roles.contains(AuthState.ROOT)) {
       return Optional.empty();
     }
-    var owners =
+    var rights =
         roles.stream()
             .map(state::role)
             .filter(Objects::nonNull)
             .flatMap(role -> role.getPermissionsList().stream())
             .filter(right -> !right.getRangeEnd().isEmpty() || ofKey(right.getKey()) != null)
-            .map(
-                right ->
-                    Optional.ofNullable(ofKey(right.getKey()))
-                        .filter(owner -> endsWithin(right.getRangeEnd(), owner)))
-            .distinct()
             .toList();
+    var writes =
+        rights.stream().filter(right -> right.getPermType() != Permission.Type.READ).toList();
+    var owners =
+        (writes.isEmpty() ? rights : writes)
+            .stream()
+                .map(
+                    right ->
+                        Optional.ofNullable(ofKey(right.getKey()))
+                            .filter(owner -> endsWithin(right.getRangeEnd(), owner)))
+                .distinct()
+                .toList();
     return owners.size() == 1 ? owners.getFirst() : Optional.empty();
   }
 
