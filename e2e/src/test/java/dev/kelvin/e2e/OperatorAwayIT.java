@@ -2,7 +2,6 @@ package dev.kelvin.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -69,11 +68,10 @@ class OperatorAwayIT {
     cluster.patch("{\"hibernate\": true}");
     cluster.await("its pods stop", status -> status.replicas() < 3);
     operator("delete pod " + awaitHolder() + " --wait=false");
-    cluster.awaitSaid("Ready", "Hibernated", "sleeps");
+    cluster.await(
+        "it sleeps, and is well",
+        status -> status.is("Hibernated") && status.is("Ready") && !status.is("Degraded"));
     assertEquals("", SCENARIO.kubectl("get deployment,job,poddisruptionbudget --output name"));
-    var status = cluster.status();
-    assertTrue(
-        status.is("Ready") && status.is("Hibernated") && !status.is("Degraded"), status::toString);
     System.out.println("asleep after " + took);
 
     SCENARIO.kubectl("delete pvc data-demo-0");
