@@ -7,16 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
-import dev.kelvin.cli.Commands;
-import dev.kelvin.cli.Main;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,21 +57,8 @@ class UndoIT {
 
   /** Runs a command in this process, and checks its exit code and parts of its output. */
   private static String kelvin(int exit, String line, String... parts) {
-    var out = new ByteArrayOutputStream();
-    int actual =
-        Main.run(
-            Commands.KELVIN,
-            line.split(" "),
-            Map.of("KELVIN_ENDPOINTS", node.clientAddress()),
-            InputStream.nullInputStream(),
-            out,
-            new PrintStream(out, true, UTF_8));
-    var text = out.toString(UTF_8);
-    assertEquals(exit, actual, text);
-    for (var part : parts) {
-      assertTrue(text.contains(part), text);
-    }
-    return text;
+    return InProcessCommand.run(
+        Map.of("KELVIN_ENDPOINTS", node.clientAddress()), exit, line, parts);
   }
 
   private static long revision() {
