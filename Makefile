@@ -18,7 +18,7 @@ NODE_TESTS = $(RUN_TESTS) -pl backup -am compile -Dmaven.main.skip -Dprotobuf.sk
 E2E_TESTS = $(RUN_TESTS) -Pe2e -pl e2e -am verify -Dtest=none $(E2E_OPTIONS)
 ALL_TAGS = '-Dkelvin.test.tags=any() | none()'
 # Long tests that test-slow and e2e leave out. The groups have them, and so has `make soak`.
-TURNS = turn-perf turn-heap turn-0.1.0 turn-0.2.0 turn-0.3.0 turn-operator-faults turn-many-clusters turn-api-server
+TURNS = turn-perf turn-heap turn-0.1.0 turn-0.2.0 turn-0.3.0 turn-0.4.0 turn-operator-faults turn-many-clusters turn-api-server
 
 # Simulation: how many fresh seeds, or the one to replay.
 SEEDS ?= 1000
@@ -90,7 +90,7 @@ test-packages: jdk ## installs the archive and the Debian package in containers 
 	$(E2E_TESTS) -Dit.test=PackagesIT
 
 last-release: jdk
-	@JAVA_HOME="$(JDK)" scripts/released 6941ef5d
+	@JAVA_HOME="$(JDK)" scripts/released 39d6f011
 
 compatibility: jdk ## upgrades a cluster of the last release to this build, and takes the upgrade back
 	$(BUILD) -pl backup -am
@@ -112,7 +112,8 @@ turn-heap: TURN = -Dit.test='FullMemoryIT\#allKindsOfClientsFillANodeWithAGivenH
 turn-0.1.0: TURN = -Dit.test=RollingUpgrade -Dkelvin.upgrade.from=8a728fc
 turn-0.2.0: TURN = -Dit.test=RollingUpgrade -Dkelvin.upgrade.from=577604eb
 turn-0.3.0: TURN = -Dit.test=RollingUpgrade -Dkelvin.upgrade.from=4eead354
-turn-perf turn-heap turn-0.1.0 turn-0.2.0 turn-0.3.0: jdk
+turn-0.4.0: TURN = -Dit.test=RollingUpgrade -Dkelvin.upgrade.from=6941ef5d
+turn-perf turn-heap turn-0.1.0 turn-0.2.0 turn-0.3.0 turn-0.4.0: jdk
 	$(BUILD) -pl backup -am
 	$(NODE_TESTS) $(ALL_TAGS) $(TURN)
 

@@ -7,6 +7,3 @@ spec:
   replicas: 3
   storage:
     size: 1Gi
-  node:
-    # Without compaction, every old value stays until the volume is full.
-    autoCompactionRetention: 5m

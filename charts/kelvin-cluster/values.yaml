@@ -36,7 +36,7 @@ storage:
   whenScaled: Retain
   whenDeleted: Retain
 
-# For example:
+# A new cluster requests 200m and 512Mi for each member, and has a limit of 1Gi. For example:
 # resources:
 #   requests: {cpu: 500m, memory: 1Gi}
 #   limits: {memory: 1Gi}

@@ -489,9 +489,9 @@ spec:
                     properties:
                       bumpRevision:
                         description: Number of revisions to skip after the revision
-                          of the snapshot. Skip at least as many as the old cluster
-                          can have used since then. Otherwise clients can confuse
-                          old revisions with new ones. Needs markCompacted.
+                          of the snapshot. By default, the new cluster skips all that
+                          the old one can have used, and keeps the history. 0 skips
+                          none. Other numbers need markCompacted.
                         maximum: 2.81474976710656E14
                         minimum: 0.0
                         type: integer
@@ -505,8 +505,7 @@ spec:
                         type: string
                       markCompacted:
                         description: Marks all revisions up to the new one as compacted.
-                          Watches and informers of the old cluster are then told to
-                          start again. Needs bumpRevision.
+                          Needs bumpRevision.
                         type: boolean
                       path:
                         description: Path of the file within the volume, for example
@@ -775,16 +774,20 @@ spec:
                   Kubernetes, such as 8Gi. A change causes a rolling update.
                 properties:
                   autoCompactionMode:
-                    description: 'What automatic compaction keeps: a time (periodic,
-                      the default) or a number of revisions (revision).'
+                    description: 'What automatic compaction keeps: a time (periodic),
+                      a number of revisions (revision), or what fits beside the live
+                      data (space). Default: periodic with a retention. Without one,
+                      it is space for a cluster that was bootstrapped by 0.6.0 or
+                      later.'
                     enum:
                     - periodic
                     - revision
+                    - space
                     type: string
                   autoCompactionRetention:
                     description: 'History that automatic compaction keeps: a time
                       such as 30m, 1h or 1d, a number of hours, or a number of revisions.
-                      0, the default, keeps everything.'
+                      0 keeps everything.'
                     maxLength: 16
                     pattern: ^([0-9]+|([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d))+)$
                     type: string
@@ -1919,10 +1922,10 @@ spec:
                   had is lost.
                 properties:
                   bumpRevision:
-                    description: Number of revisions to skip. Skip more than the lost
-                      members can have used without the survivor. All revisions up
-                      to the new one count as compacted, so watches and informers
-                      are told to start again. Without this, they can miss events.
+                    description: Number of revisions to skip. By default, the cluster
+                      skips all that the lost members can have used, and keeps the
+                      history. A number marks all revisions up to the new one as compacted.
+                      0 skips none.
                     maximum: 2.81474976710656E14
                     minimum: 0.0
                     type: integer
@@ -1958,9 +1961,11 @@ spec:
                     more failures than one less, and more than 7 only cost'
                   rule: self in [1, 3, 5, 7]
               resources:
-                description: CPU and memory of each member, as in a container's resources
-                  (kubectl explain pod.spec.containers.resources). The operator divides
-                  the memory limit between the JVM and the store.
+                description: 'CPU and memory of each member, as in a container''s
+                  resources (kubectl explain pod.spec.containers.resources). The operator
+                  divides the memory limit between the JVM and the store. Default:
+                  requests of 200m and 512Mi, and a limit of 1Gi, each unless you
+                  name that resource. A cluster from before 0.6.0 gets no defaults.'
                 properties:
                   claims:
                     items:

@@ -12,7 +12,7 @@ const LISTED_TENANTS = 5;
 const LAG_ENTRIES = 5000;
 const CERTIFICATE_SECONDS = 7 * 86400;
 const SLOW_SYNC_MILLIS = 500;
-const FREE_SPACE = "Delete keys (see Usage), and run `kelvin compact REVISION` and `etcdctl defrag --cluster`.";
+const FREE_SPACE = "Delete keys (see Usage), and run `kelvin compact now`, which discards all history.";
 
 /** @type {(title: string, remedy: string) => Problem} */
 const error = (title, remedy) => ({ level: "error", title, remedy });
@@ -116,7 +116,7 @@ function* ofMember(member, overview, samples) {
   }
   if (member.holdsSuspended) {
     yield warning(
-      `${name} keeps no compacted changes for backups, because its store takes half of its room.`,
+      `${name} keeps no compacted changes for backups, because it is short of room.`,
       `A backup that lags can get a gap. ${FREE_SPACE} Or enlarge the quota or the volume.`,
     );
   }
@@ -200,7 +200,7 @@ function* ofTenants({ tenants, keepsAllHistory }, { root }) {
   if (root && tenants.length && keepsAllHistory) {
     yield warning(
       "Nothing compacts this cluster, so the old versions of one tenant can fill the disk of all.",
-      "Start the members with `--auto-compaction-retention 1h`, or set `spec.node.autoCompactionRetention`.",
+      "Start the members with `--auto-compaction-mode space`, or set `spec.node.autoCompactionMode: space`.",
     );
   }
 }

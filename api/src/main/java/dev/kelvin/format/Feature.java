@@ -17,9 +17,14 @@ public enum Feature {
   SECOND_LEARNER(1, 5, 0),
   AUTHORS(3, 6, 8),
   TENANTS(3, 6, 0),
-  /** Of tenants. They need no switch of the cluster format. */
-  READ_LIMITS(1, 7, 0),
-  STANDBY(4, 8, 16);
+  /**
+   * Of tenants. They need no switch of the cluster format, and came with the same release as
+   * standbys.
+   */
+  READ_LIMITS(1, 7, 16),
+  STANDBY(4, 8, 16),
+  /** A store has them from its first restore, recovery or failover on. */
+  SKIPPED_REVISIONS(1, 9, 32);
 
   /** The format of new clusters. */
   public static final int NEWEST_CLUSTER_FORMAT = all(Feature::clusterFormat).max().orElseThrow();
@@ -28,7 +33,7 @@ public enum Feature {
   public static final int NEWEST_COMMAND_VERSION = all(Feature::commandVersion).max().orElseThrow();
 
   /** What all features together add to the format of a store. */
-  public static final int ALL_STORE_FLAGS = all(Feature::storeFlag).sum();
+  public static final int ALL_STORE_FLAGS = all(Feature::storeFlag).distinct().sum();
 
   private final int clusterFormat;
   private final int commandVersion;

@@ -177,7 +177,7 @@ public final class BackupCommands {
                   Option.value(
                       "--bump-revision",
                       "NUMBER",
-                      "Gives the file a revision this far beyond all in TARGET, so that watchers start again."))
+                      "Gives the file a revision this far beyond all in TARGET, and compacts its history. For etcdutl and earlier versions, which skip no revisions by themselves."))
               .with(PrefixRestore.OPTIONS.toArray(Option[]::new));
     };
   }

@@ -185,7 +185,7 @@ public final class Commands {
                           "What to sort the clients by. Default: requests.")),
               command(
                       "compact",
-                      "REVISION",
+                      "REVISION|now",
                       Keys::compact,
                       "Discards the old versions of keys up to a revision.")
                   .with(Option.flag("--physical", "Waits until the versions are deleted.")),

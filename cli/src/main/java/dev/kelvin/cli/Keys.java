@@ -1,6 +1,7 @@
 package dev.kelvin.cli;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.client.HistoryMethods;
 import dev.kelvin.client.Method;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.UsageException;
@@ -13,6 +14,7 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest.SortOrder;
 import dev.kelvin.proto.etcdserverpb.RangeRequest.SortTarget;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
+import dev.kelvin.proto.history.HistoryStatusRequest;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import java.io.IOException;
 import java.util.List;
@@ -242,7 +244,15 @@ final class Keys {
   }
 
   static int compact(Given given, Session session) throws IOException {
-    long revision = Given.number("REVISION", given.parameter(0));
+    long revision =
+        given.parameter(0).equals("now") && !session.etcdctl()
+            ? session
+                .client()
+                .call(HistoryMethods.STATUS, HistoryStatusRequest.getDefaultInstance())
+                .getNow()
+                .getPosition()
+                .getRevision()
+            : Given.number("REVISION", given.parameter(0));
     var response =
         session
             .client()

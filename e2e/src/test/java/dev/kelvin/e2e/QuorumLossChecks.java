@@ -64,18 +64,20 @@ abstract class QuorumLossChecks {
     assertEquals(pods, CLUSTER.pods());
     System.out.println("asked for twice more: " + checker.finish());
 
-    // The checker cannot follow revisions that are skipped.
     CLUSTER.moveLeader(survivor);
     CLUSTER.loseVolumes("demo-0", "demo-1");
     CLUSTER.awaitLostQuorum();
-    CLUSTER.patch("{\"recovery\": {\"name\": \"bumped\", \"bumpRevision\": 1000000}}");
+    CLUSTER.patch("{\"recovery\": {\"name\": \"skipping\", \"bumpRevision\": null}}");
     CLUSTER.await("serves again", status -> status.is("Available"));
     var fields = CLUSTER.etcdctl("get acknowledged/0 --write-out fields");
-    assertTrue(Pattern.compile("\"Revision\" : 1[0-9]{6}").matcher(fields).find(), fields);
+    assertTrue(Pattern.compile("\"Revision\" : [0-9]{14}").matcher(fields).find(), fields);
+    assertEquals("", CLUSTER.etcdctl("get acknowledged/0 --rev 1"));
   }
 
+  /** The checker cannot follow revisions that are skipped. */
   private void recover(String name, String survivor) {
     CLUSTER.patch(
-        "{\"recovery\": {\"name\": \"%s\", \"survivor\": \"%s\"}}".formatted(name, survivor));
+        "{\"recovery\": {\"name\": \"%s\", \"survivor\": \"%s\", \"bumpRevision\": 0}}"
+            .formatted(name, survivor));
   }
 }

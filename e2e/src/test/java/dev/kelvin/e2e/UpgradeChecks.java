@@ -12,14 +12,14 @@ import org.junit.jupiter.api.Test;
 abstract class UpgradeChecks {
   private static final Scenario SCENARIO = InstallationIT.UPGRADE;
 
-  private static final String RELEASE_COMMIT = "6941ef5d";
+  private static final String RELEASE_COMMIT = "39d6f011";
 
   /** What that release calls itself. */
-  private static final String RELEASE_TAG = "0.4.0-SNAPSHOT";
+  private static final String RELEASE_TAG = "0.5.0-SNAPSHOT";
 
   private final Shell shell = Kubernetes.get().shell();
   private final Cluster demo = new Cluster(SCENARIO, "demo");
-  private final Cluster outgrown = new Cluster(SCENARIO, "outgrown");
+
   private final Cluster pinned = new Cluster(SCENARIO, "pinned");
 
   @Test
@@ -30,11 +30,7 @@ abstract class UpgradeChecks {
     demo.apply(
         "{replicas: 3, tls: {}, auth: {}, storage: {size: 1Gi}, backup: {target: {claimName: backups}, testSchedule: never}}");
     pinned.apply("{replicas: 1, storage: {size: 1Gi}, version: %s}".formatted(RELEASE_TAG));
-    outgrown.apply("{replicas: 1, storage: {size: 128Mi}}");
-    outgrown.awaitSettled(1);
-    try (var filler = new Filler(SCENARIO, "outgrown")) {
-      assertEquals(130, filler.put(130));
-    }
+
     demo.awaitSettled(3);
     pinned.awaitSettled(1);
     assertEquals(RELEASE_TAG, demo.field("version"));
@@ -56,23 +52,10 @@ abstract class UpgradeChecks {
     assertEquals(pinnedPods, pinned.pods());
     assertEquals(RELEASE_TAG, pinned.field("version"));
     theBackupGoesOnWithoutAGap(root);
-    aClusterBeyondItsSizeGoesOnAndSaysSo();
-  }
-
-  private void aClusterBeyondItsSizeGoesOnAndSaysSo() {
-    outgrown.awaitField("version", Project.version());
-    outgrown.awaitSettled(1);
-    outgrown.awaitSaid("AtRisk", "SizeExceeded", "raise storage.size");
-    assertEquals("OK\n", outgrown.etcdctl("put greeting hello"));
-    outgrown.patch("{\"storage\": {\"size\": \"1Gi\"}}");
-    outgrown.awaitSettled(1);
-    outgrown.await("the risk is gone", status -> !status.is("AtRisk"));
-    var limit = "get configmap outgrown-disk-size --output jsonpath={.data.limit}";
-    Await.until(
-        "the size is a limit",
-        Duration.ofMinutes(1),
-        () -> SCENARIO.kubectl(limit),
-        "1024MiB"::equals);
+    assertEquals(
+        "",
+        SCENARIO.kubectl(
+            "get pod demo-0 --output jsonpath={.spec.containers[0].resources.limits}"));
   }
 
   private void installRelease() {

@@ -36,6 +36,7 @@ import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.Member;
 import dev.kelvin.store.model.MemberChange;
 import dev.kelvin.store.snapshot.Restoration;
+import dev.kelvin.store.snapshot.RevisionBump;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.nio.file.Path;
@@ -158,7 +159,9 @@ public final class AdminService extends CareGrpc.CareImplBase {
   private static Restoration restoration(Snapshot said) {
     try {
       return new Restoration(
-          Path.of(said.getPath()), said.getBumpRevision(), said.getMarkCompacted());
+          Path.of(said.getPath()),
+          said.hasBumpRevision() ? said.getBumpRevision() : RevisionBump.AUTO,
+          said.getMarkCompacted());
     } catch (IllegalArgumentException e) {
       throw new Refused(ApiError.invalidArgument(e.getMessage()));
     }

@@ -57,7 +57,7 @@ public final class ClusterRecovery {
       // old cluster, and maybe a removal of the survivor.
       log.reset(store.applied().index(), store.applied().term());
     }
-    if (identity.bump() > 0) {
+    if (identity.bump() != 0) {
       // A repetition after a crash skips more revisions, which does no harm.
       Storage.bump(directory, settings, identity.bump());
     }

@@ -40,9 +40,10 @@ public final class ForcedRecovery {
   /**
    * Does nothing for a new node, or for a member that is alone already.
    *
+   * @param bump as for {@link ManagedNode#recover}
    * @throws StartException if the member must not continue alone; it then stays what it was
    */
-  public static void prepare(NodeConfig config) {
+  public static void prepare(NodeConfig config, long bump) {
     if (config.bootstrap() || !DataDirectory.holdsMember(config.dataDirectory())) {
       LOG.warn("--force-new-cluster has no effect on a new node; leave it out");
       return;
@@ -55,7 +56,7 @@ public final class ForcedRecovery {
       }
       if (identity.recovering() == 0 && isNeeded(config, directory)) {
         Storage.checkRoomToRecover(directory, config.storage());
-        directory.save(identity.recoveringTo(Ids.random(), 0));
+        directory.save(identity.recoveringTo(Ids.random(), bump));
       } else if (identity.initialVoters() > 0) {
         directory.save(identity.withInitialVoters(0));
       }

@@ -86,7 +86,7 @@ public interface ManagedNode {
   /**
    * Makes this member the only one of a new cluster.
    *
-   * @param bump number of revisions to skip
+   * @param bump number of revisions to skip, or {@code RevisionBump.AUTO}
    */
   void recover(long newClusterId, long bump);
 

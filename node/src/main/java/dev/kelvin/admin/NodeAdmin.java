@@ -273,8 +273,9 @@ public final class NodeAdmin implements AdminService.Life {
     long clusterId = request.getClusterId();
     long newClusterId = request.getNewClusterId();
     var identity = node.identity();
+    long bump = request.hasBumpRevision() ? request.getBumpRevision() : RevisionBump.AUTO;
     try {
-      RevisionBump.check(request.getBumpRevision());
+      RevisionBump.check(bump);
     } catch (IllegalArgumentException e) {
       throw refused(ApiError.invalidArgument(e.getMessage()));
     }
@@ -298,7 +299,7 @@ public final class NodeAdmin implements AdminService.Life {
                   .formatted(identity.clusterId(), clusterId)));
     }
     new SurvivorChecks(node, others).check(request.getBestOnly());
-    orDie(() -> node.recover(newClusterId, request.getBumpRevision()));
+    orDie(() -> node.recover(newClusterId, bump));
   }
 
   private void orDie(Runnable step) {

@@ -90,22 +90,12 @@ public final class SnapshotRestorer {
 
     var header = result.header();
     LOG.infof(
-        "took over %d keys and %d leases of %s at revision %d%s",
+        "took over %d keys and %d leases of %s at revision %d; going on at revision %d",
         header.keys(),
         header.leases(),
         header.cluster() == 0 ? "etcd" : "cluster %016x".formatted(header.cluster()),
         header.revision(),
-        from.bump() == 0
-            ? ""
-            : "; all up to %d is compacted".formatted(header.revision() + from.bump()));
-    if (from.bump() == 0 && !result.bumped()) {
-      LOG.warnf(
-          "revisions go on at %d: a client that saw later ones of the old cluster may wait for"
-              + " events in vain, or take new data for what it knows. If there are such clients,"
-              + " bootstrap the cluster again with bump-revision and mark-compacted, which have them"
-              + " begin anew",
-          header.revision());
-    }
+        result.revision());
     return self;
   }
 

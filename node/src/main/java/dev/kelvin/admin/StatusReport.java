@@ -117,6 +117,8 @@ public final class StatusReport {
         .setRevision(group.store().revision())
         .setLogSize(group.log().sizeOnDisk())
         .setStoreSize(group.store().sizeOnDisk())
+        .setCompactsForSpace(group.compactsForSpace())
+        .setReclaimableBytes(group.reclaimableBytes())
         .setClusterFormat(Journals.clusterFormat(group.store().journal()))
         .setMigration(group.store().journal().getMigration())
         .addAllAncestors(cluster.ancestors());

@@ -154,7 +154,7 @@ final class OwnerWrites {
     private final AtomicBoolean ended = new AtomicBoolean();
 
     /** What it holds of the window. */
-    private long turn;
+    private final AtomicLong turn = new AtomicLong();
 
     Write(Exchange exchange, long putBytes, long workNanos) {
       this.exchange = exchange;
@@ -163,7 +163,7 @@ final class OwnerWrites {
     }
 
     void start(long taken, Consumer<Exchange> action) {
-      turn = taken;
+      turn.set(taken);
       usage.charge(workNanos);
       Answers.guarded(this, () -> action.accept(this));
     }
@@ -173,9 +173,15 @@ final class OwnerWrites {
         if (putBytes > 0) {
           pendingBytes.addAndGet(-putBytes);
         }
-        if (turn > 0) {
-          lane.release(turn);
-        }
+        leaveWindow();
+      }
+    }
+
+    @Override
+    public void leaveWindow() {
+      long held = turn.getAndSet(0);
+      if (held > 0) {
+        lane.release(held);
       }
     }
 

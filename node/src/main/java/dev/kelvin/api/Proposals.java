@@ -6,6 +6,7 @@ import dev.kelvin.api.check.LongKeyQuota;
 import dev.kelvin.api.check.WriteLoad;
 import dev.kelvin.proto.journal.TxnAppendix;
 import dev.kelvin.runtime.Node;
+import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.model.Effort;
 import dev.kelvin.store.model.Forecast;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +34,11 @@ final class Proposals {
 
   /** Must be called on the executor of the exchange. */
   void add(Write write, Exchange exchange) {
+    if (write.kind() == CommandKind.HOLD) {
+      // The writes in the window may be waiting for the space that it frees.
+      submit(write, Forecast.NONE, exchange);
+      return;
+    }
     long longKeyBytes = LongKeyQuota.cost(write.description());
     if (longKeyBytes == 0 && !Forecast.isNeeded(write.description())) {
       queue(write, Forecast.NONE, exchange, turn -> submit(write, Forecast.NONE, turn));
@@ -84,6 +90,9 @@ final class Proposals {
         && write.description().keys().size() > maxKeys / Forecast.LOOKUP_KEYS) {
       forecast(write, Effort.LONG, exchange, then);
       return;
+    }
+    if (effort == Effort.LONG) {
+      exchange.leaveWindow();
     }
     write
         .share()

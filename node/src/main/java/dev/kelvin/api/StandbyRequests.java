@@ -7,6 +7,8 @@ import dev.kelvin.api.call.Exchange;
 import dev.kelvin.api.check.LeaseQuota;
 import dev.kelvin.datadir.Ids;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.format.Feature;
+import dev.kelvin.format.RevisionClock;
 import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.proto.history.JournalRecord;
 import dev.kelvin.proto.journal.JournalState;
@@ -22,6 +24,7 @@ import dev.kelvin.proto.standby.StandbyStatusRequest;
 import dev.kelvin.runtime.LocalMember;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.store.Reader;
+import dev.kelvin.store.command.CommandCodec;
 import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.command.Payloads;
 import dev.kelvin.store.model.Effort;
@@ -88,8 +91,22 @@ public final class StandbyRequests {
   }
 
   public void promote(Promotion request, Exchange exchange) {
+    long nowMillis = System.currentTimeMillis();
+    int version = Feature.SKIPPED_REVISIONS.commandVersion();
+    // A failover must not wait for the upgrade of the last member.
+    long nextRevision =
+        node.member()
+            .map(LocalMember::reader)
+            .filter(
+                reader ->
+                    request.getForce() && CommandCodec.refusal(version, node.cluster()) == null)
+            .map(reader -> RevisionClock.nextRevision(reader.revision(), nowMillis))
+            .orElse(0L);
     var settled =
-        request.toBuilder().setSuccessorId(Ids.random()).setTimeMillis(System.currentTimeMillis());
+        request.toBuilder()
+            .setSuccessorId(Ids.random())
+            .setTimeMillis(nowMillis)
+            .setNextRevision(nextRevision);
     change(StandbyCommand.newBuilder().setPromotion(settled), exchange);
   }
 

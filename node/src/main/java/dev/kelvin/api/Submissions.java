@@ -82,7 +82,7 @@ final class Submissions {
     }
 
     var replica = member.get().replica();
-    if (!quota.takes(cost)) {
+    if (!replica.makesRoom() && !quota.takes(cost)) {
       quota.refuse(exchange, replica);
       return;
     }
@@ -99,6 +99,7 @@ final class Submissions {
 
           @Override
           public void unread(Outcome.Unread outcome) {
+            exchange.leaveWindow();
             share.store.finish(outcome, exchange);
           }
 

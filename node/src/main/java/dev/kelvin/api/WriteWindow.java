@@ -27,7 +27,7 @@ final class WriteWindow {
   private static final int MAX_WRITES = 3000;
 
   private final LongSupplier roundTripMicros;
-  private final Turns turns = new Turns(this::nanos, most -> most * 5 / 2);
+  private final Turns turns = new Turns(this::nanos, most -> most * 5 / 2, true);
   private volatile @Nullable Usage last;
   private volatile boolean changed;
 

@@ -7,6 +7,7 @@ import dev.kelvin.replica.Replica;
 import dev.kelvin.store.Reader;
 import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.model.RevisionSkips;
 import dev.kelvin.store.model.Standbys;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
@@ -103,7 +104,11 @@ public final class Compactor {
     long revision =
         switch (config.mode()) {
           case PERIODIC -> clock.getAsLong() - lastSuccess < wait ? 0 : revisions.getFirst();
-          case REVISION -> Math.max(0, reader.revision() - config.retention());
+          case REVISION ->
+              Math.max(
+                  0,
+                  RevisionSkips.of(reader.journal()).before(reader.revision(), config.retention()));
+          case SPACE, AUTO -> 0;
         };
     return revision == lastRevision ? 0 : revision;
   }

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param quotaBytes limit for the store; 0 for none
  * @param clusterFormat that of a cluster that this node founds; 0 for the newest, or that of its
  *     snapshot
+ * @param compactsForSpace whether the history of such a cluster gives way to live data
  */
 public record StorageSettings(
     Optional<Path> walDirectory,
@@ -26,4 +27,5 @@ public record StorageSettings(
     DiskSize diskSize,
     DiskReserve reserve,
     long quotaBytes,
-    int clusterFormat) {}
+    int clusterFormat,
+    boolean compactsForSpace) {}

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * @param promote whether the member becomes a voter by itself when it has caught up
  * @param removed whether the cluster has removed the member; it can never take part again
  * @param recovering new cluster ID of a recovery that is not complete; 0 if there is none
- * @param bump number of revisions that this recovery skips
+ * @param bump number of revisions that this recovery skips, or {@code RevisionBump.AUTO}
  * @param seeds peer URLs by member ID from the time of the join; used until the log contains the
  *     members
  * @param initialVoters size of the new cluster that this member has helped to form; 0 for none

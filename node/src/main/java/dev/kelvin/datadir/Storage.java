@@ -21,6 +21,7 @@ import dev.kelvin.store.model.MemberChange;
 import dev.kelvin.store.model.NoSpaceException;
 import dev.kelvin.store.rocks.FileStoreDirectory;
 import dev.kelvin.store.rocks.StoreConfig;
+import dev.kelvin.store.snapshot.NewCluster;
 import dev.kelvin.store.snapshot.Restoration;
 import dev.kelvin.store.snapshot.RevisionBump;
 import java.io.IOException;
@@ -107,7 +108,11 @@ public final class Storage {
     if (settings.clusterFormat() != 1) {
       int number =
           settings.clusterFormat() == 0 ? Feature.NEWEST_CLUSTER_FORMAT : settings.clusterFormat();
-      var format = SwitchFormatRequest.newBuilder().setClusterFormat(number).build();
+      var format =
+          SwitchFormatRequest.newBuilder()
+              .setClusterFormat(number)
+              .setCompactsForSpace(settings.compactsForSpace())
+              .build();
       var command = codec.encode(CommandKind.FORMAT, first.id(), 0, 0, format.toByteArray());
       entries.add(new Entry(entries.size() + 1, 1, EntryKind.COMMAND, command));
     }
@@ -138,9 +143,12 @@ public final class Storage {
         from.restore(
             FileStoreDirectory.open(directory.store()),
             storeConfig(settings),
-            new MemberChange.Found(clusterId, first),
-            rootHash,
-            settings.clusterFormat());
+            new NewCluster(
+                new MemberChange.Found(clusterId, first),
+                rootHash,
+                settings.clusterFormat(),
+                settings.compactsForSpace(),
+                System.currentTimeMillis()));
     var at = Restoration.FOUNDED;
     DurableLog.create(
             new FileDisk(directory.raft()),
@@ -173,7 +181,10 @@ public final class Storage {
   /** See {@link RevisionBump#apply}. */
   public static void bump(DataDirectory directory, StorageSettings settings, long revisions) {
     RevisionBump.apply(
-        FileStoreDirectory.open(directory.store()), storeConfig(settings), revisions);
+        FileStoreDirectory.open(directory.store()),
+        storeConfig(settings),
+        revisions,
+        System.currentTimeMillis());
   }
 
   public static DurableLog openLog(Disk disk, StorageSettings settings) {

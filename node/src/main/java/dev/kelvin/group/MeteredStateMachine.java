@@ -153,6 +153,11 @@ final class MeteredStateMachine implements StateMachine {
   }
 
   @Override
+  public long exposedIndex() {
+    return stateMachine.exposedIndex();
+  }
+
+  @Override
   public Position durable() {
     return stateMachine.durable();
   }

@@ -78,6 +78,7 @@ public final class RaftGroup implements AutoCloseable {
   private final LeaseClient leaseClient;
   private final LeaseForwarder leases;
   private final Compactor compactor;
+  private final SpaceCompactor spaceCompactor;
   private final JournalUpkeep journal;
   private final Defragmentation defragmentation;
   private final ReplicaEvents events;
@@ -98,6 +99,7 @@ public final class RaftGroup implements AutoCloseable {
       LeaseClient leaseClient,
       LeaseForwarder leases,
       Compactor compactor,
+      SpaceCompactor spaceCompactor,
       JournalUpkeep journal,
       Defragmentation defragmentation,
       ReplicaEvents events,
@@ -117,6 +119,7 @@ public final class RaftGroup implements AutoCloseable {
     this.leaseClient = leaseClient;
     this.leases = leases;
     this.compactor = compactor;
+    this.spaceCompactor = spaceCompactor;
     this.journal = journal;
     this.defragmentation = defragmentation;
     this.events = events;
@@ -218,6 +221,9 @@ public final class RaftGroup implements AutoCloseable {
     replica.allowShortcuts(replication.shortcuts());
     var volume = directory.volume(storage.diskSize());
     LongSupplier room = () -> room(store, volume, storage.reserve());
+    LongSupplier clock = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    var spaceCompactor =
+        new SpaceCompactor(config.autoCompaction(), replica, store, storage.quotaBytes(), clock);
     var journal = new JournalUpkeep(replica, store, room, storage.quotaBytes());
     // The reserve keeps merges within a given size. A node that is beyond it gets back only by
     // them.
@@ -231,10 +237,15 @@ public final class RaftGroup implements AutoCloseable {
             () -> storage.reserve().bytes(store.sizes()),
             replication.logRetentionBytes(),
             replica.space(),
-            roomBytes -> defragmentation.look(roomBytes, replica.space().isTight()),
+            roomBytes -> {
+              spaceCompactor.measured(roomBytes);
+              defragmentation.look(roomBytes, replica.space().isTight());
+            },
             () -> {
               replica.trySpaceAgain();
-              journal.checkRoom();
+              if (!spaceCompactor.isOn()) {
+                journal.checkRoom();
+              }
               store.failure().ifPresent(events::fatal);
               // The open files of a deleted directory still take writes. The interrupt comes when
               // the group closes, before its data may be set aside.
@@ -246,7 +257,7 @@ public final class RaftGroup implements AutoCloseable {
             });
     var watches = new Watches(store, WatchLimits.STANDARD);
     store.listen(watches);
-    LongSupplier clock = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+
     long electionMillis = replication.electionTimeout().toMillis();
     var leaderTasks = new LeaderTasks(events::fatal);
     var lessor = new Lessor(replica, store, leaderTasks, clock, electionMillis);
@@ -287,6 +298,7 @@ public final class RaftGroup implements AutoCloseable {
         leaseClient,
         leases,
         compactor,
+        spaceCompactor,
         journal,
         defragmentation,
         events,
@@ -353,6 +365,7 @@ public final class RaftGroup implements AutoCloseable {
       transport.members(store.cluster());
     }
     spaceWatch.start();
+    spaceCompactor.start();
     watches.start(events::fatal);
     threads.start();
     leaderTasks.every(LeaseForwarder.PERIOD, leases::step);
@@ -376,6 +389,16 @@ public final class RaftGroup implements AutoCloseable {
 
   public Defragmentation defragmentation() {
     return defragmentation;
+  }
+
+  /** Whether the history gives way to live data. */
+  public boolean compactsForSpace() {
+    return spaceCompactor.isOn();
+  }
+
+  /** The part of the store that would give way to live data; 0 unless {@link #compactsForSpace}. */
+  public long reclaimableBytes() {
+    return spaceCompactor.reclaimableBytes();
   }
 
   public Watches watches() {
@@ -410,6 +433,7 @@ public final class RaftGroup implements AutoCloseable {
   @Override
   public void close() {
     spaceWatch.close();
+    spaceCompactor.close();
     defragmentation.close();
     leases.close();
     try {

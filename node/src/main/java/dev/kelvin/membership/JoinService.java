@@ -3,6 +3,7 @@ package dev.kelvin.membership;
 import dev.kelvin.auth.AuthState;
 import dev.kelvin.config.MembershipRules;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.format.Feature;
 import dev.kelvin.proto.journal.JournalState;
 import dev.kelvin.proto.peer.JoinRequest;
 import dev.kelvin.proto.peer.JoinResponse;
@@ -90,7 +91,12 @@ public final class JoinService {
           "a node that joins must say its incarnation and address");
       return;
     }
-    var tooOld = CommandCodec.admission(request.getFormat(), users.get(), journal.get());
+    var state = journal.get();
+    // Members of 0.5.0 admit such a node when they apply its entry, so it is refused here.
+    var tooOld =
+        state.getReadLimits() && request.getFormat() < Feature.READ_LIMITS.commandVersion()
+            ? ApiError.FORMAT_TOO_NEW
+            : CommandCodec.admission(request.getFormat(), users.get(), state);
     if (tooOld != null) {
       refuse(answer, tooOld);
       return;

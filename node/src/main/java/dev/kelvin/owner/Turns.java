@@ -24,6 +24,7 @@ public final class Turns {
 
   private final LongSupplier capacity;
   private final LongUnaryOperator withSpare;
+  private final boolean oneEach;
   private final NavigableSet<Lane> waiting =
       new TreeSet<>(
           Comparator.comparingDouble((Lane lane) -> lane.rank)
@@ -38,6 +39,14 @@ public final class Turns {
    * @param withSpare returns the most that may run, for a capacity
    */
   public Turns(LongSupplier capacity, LongUnaryOperator withSpare) {
+    this(capacity, withSpare, false);
+  }
+
+  /**
+   * @param oneEach whether an owner without a running job always starts one, whatever others hold
+   */
+  public Turns(LongSupplier capacity, LongUnaryOperator withSpare, boolean oneEach) {
+    this.oneEach = oneEach;
     this.capacity = capacity;
     this.withSpare = withSpare;
   }
@@ -67,7 +76,7 @@ public final class Turns {
 
   private @Nullable Lane next() {
     long most = capacity.getAsLong();
-    if (used >= withSpare.applyAsLong(most)) {
+    if (!oneEach && used >= withSpare.applyAsLong(most)) {
       return null;
     }
     for (var lane : waiting) {
@@ -145,6 +154,7 @@ public final class Turns {
     private boolean fits(long weight, long most) {
       long part = Math.ceilDiv(most, busyLanes + (held == 0 ? 1 : 0));
       return used < most
+          || (oneEach && held == 0)
           || (held < part && used + Math.min(weight, most) <= withSpare.applyAsLong(most));
     }
 

@@ -2,6 +2,8 @@ package dev.kelvin.peer;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.peer.PeerMessage.Consensus;
+import dev.kelvin.peer.PeerMessage.ExposureRequest;
+import dev.kelvin.peer.PeerMessage.ExposureResponse;
 import dev.kelvin.peer.PeerMessage.Forward;
 import dev.kelvin.peer.PeerMessage.ForwardRefused;
 import dev.kelvin.peer.PeerMessage.Reason;
@@ -35,13 +37,16 @@ public final class MessageCodec {
   /** The formats that this build reads and writes. Two nodes use the newest one that both know. */
   public static final int MIN_VERSION = 1;
 
-  public static final int MAX_VERSION = 3;
+  public static final int MAX_VERSION = 4;
 
   /** The first format that has {@link Synced}. */
   static final int SYNCED_VERSION = 2;
 
   /** The first format that has {@link HeartbeatResponse#persisted}. */
   private static final int PERSISTED_VERSION = 3;
+
+  /** The first format that has {@link ExposureRequest}. */
+  private static final int EXPOSURE_VERSION = 4;
 
   private static final int VOTE_REQUEST = 1;
   private static final int VOTE_RESPONSE = 2;
@@ -56,6 +61,8 @@ public final class MessageCodec {
   private static final int SYNCED = 11;
   private static final int FORWARD = 16;
   private static final int FORWARD_REFUSED = 17;
+  private static final int EXPOSURE_REQUEST = 18;
+  private static final int EXPOSURE_RESPONSE = 19;
 
   /** An upper bound for the bytes of a message without its lists. */
   private static final int SMALL = 64;
@@ -85,7 +92,7 @@ public final class MessageCodec {
         var members = install.snapshot().membership();
         yield SMALL + 8 * (members.voters().size() + members.learners().size());
       }
-      case Consensus ignored -> SMALL;
+      case Consensus _, ExposureRequest _, ExposureResponse _ -> SMALL;
       case Forward forward -> {
         int size = FORWARD_HEADER + 12 * forward.requests().length;
         for (var command : forward.commands()) {
@@ -111,11 +118,19 @@ public final class MessageCodec {
     var out = new ByteWriter(size);
     out.u8(version);
     for (var message : messages) {
-      if (version >= SYNCED_VERSION || !(message instanceof Consensus(Synced _))) {
+      if (version >= firstVersionWith(message)) {
         encode(version, message, out);
       }
     }
     return out.toByteString();
+  }
+
+  private static int firstVersionWith(PeerMessage message) {
+    return switch (message) {
+      case Consensus(Synced _) -> SYNCED_VERSION;
+      case ExposureRequest _, ExposureResponse _ -> EXPOSURE_VERSION;
+      default -> MIN_VERSION;
+    };
   }
 
   /**
@@ -149,6 +164,10 @@ public final class MessageCodec {
         head(out, FORWARD_REFUSED, m.from(), m.to()).i64(m.term()).u8(m.reason().code());
         longs(m.requests(), out);
       }
+      case ExposureRequest m ->
+          head(out, EXPOSURE_REQUEST, m.from(), m.to()).i64(m.context()).i32(m.removals());
+      case ExposureResponse m ->
+          head(out, EXPOSURE_RESPONSE, m.from(), m.to()).i64(m.context()).i64(m.index());
     }
   }
 
@@ -218,6 +237,12 @@ public final class MessageCodec {
     int type = in.u8();
     long from = in.i64();
     long to = in.i64();
+    if (type == EXPOSURE_REQUEST) {
+      return new ExposureRequest(from, to, in.i64(), in.i32());
+    }
+    if (type == EXPOSURE_RESPONSE) {
+      return new ExposureResponse(from, to, in.i64(), in.i64());
+    }
     long term = in.i64();
     if (type == FORWARD_REFUSED) {
       return new ForwardRefused(from, to, term, Reason.of(in.u8()), longs(in));

@@ -43,6 +43,19 @@ public sealed interface PeerMessage {
   record ForwardRefused(long from, long to, long term, Reason reason, long[] requests)
       implements PeerMessage {}
 
+  /**
+   * Asks up to which entry the clients of the receiver may have seen the log.
+   *
+   * @param context repeated in the answer
+   * @param removals how many members the cluster has removed, as far as the sender knows
+   */
+  record ExposureRequest(long from, long to, long context, int removals) implements PeerMessage {}
+
+  /**
+   * @param index {@link Long#MAX_VALUE} if the sender cannot tell
+   */
+  record ExposureResponse(long from, long to, long context, long index) implements PeerMessage {}
+
   /** The reason why a leader does not propose forwarded commands, with its code in the message. */
   enum Reason {
     /**
@@ -51,7 +64,9 @@ public sealed interface PeerMessage {
      */
     NOT_LEADER(0),
     OVERLOADED(1),
-    /** Another membership change is in progress. The sender tries again. */
+    /**
+     * Another membership change is in progress, or a compaction makes room. The sender tries again.
+     */
     CHANGE_PENDING(2),
     /** The commands would add data, and the leader's disk is short of space. */
     NO_SPACE(3);

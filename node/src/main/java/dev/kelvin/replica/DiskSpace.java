@@ -30,6 +30,8 @@ public final class DiskSpace {
   private volatile boolean tight;
   private volatile long appliedBytes;
   private volatile long limitBytes = Long.MAX_VALUE;
+  private volatile boolean makesRoom;
+  private volatile long quotaRoomBytes = Long.MAX_VALUE;
   private volatile boolean anyWaits;
   private volatile boolean entriesWait;
 
@@ -41,6 +43,28 @@ public final class DiskSpace {
   /** Whether the node is short of space, or would be with a whole log. It then keeps less of it. */
   public boolean isTight() {
     return tight || isShort();
+  }
+
+  /** Whether a command that finds no room waits for a compaction, instead of being refused. */
+  public boolean makesRoom() {
+    return makesRoom && !isShort();
+  }
+
+  /** Reports that a compaction frees space as it is needed, and what the quota leaves meanwhile. */
+  public void makeRoom(long quotaBytesLeft) {
+    quotaRoomBytes = quotaBytesLeft;
+    makesRoom = true;
+  }
+
+  /** Reports that no space will come back soon. */
+  public void refuseAtLimit() {
+    makesRoom = false;
+    quotaRoomBytes = Long.MAX_VALUE;
+  }
+
+  /** What the quota leaves while this node {@link #makesRoom}. Otherwise its alarm does that. */
+  public long quotaRoomBytes() {
+    return quotaRoomBytes;
   }
 
   /** Whether a write is waiting for disk space now. */

@@ -118,7 +118,10 @@ final class ForwardedProposals {
     if (kept.size() == forward.commands().size()) {
       return forward;
     }
-    refuse(forward, Reason.NO_SPACE, refused.build().toArray());
+    refuse(
+        forward,
+        admission.makesRoom() ? Reason.CHANGE_PENDING : Reason.NO_SPACE,
+        refused.build().toArray());
     return new Forward(
         forward.from(),
         forward.to(),

@@ -39,8 +39,8 @@ final class Proposer {
   private final ArrayDeque<Pending> fresh = new ArrayDeque<>();
 
   /**
-   * Proposals that wait for a leader that accepts them. The limits of {@link PendingProposals}
-   * bound their number.
+   * Proposals that wait for a leader that accepts them, or for disk space. The limits of {@link
+   * PendingProposals} bound their number.
    */
   private final ArrayDeque<Pending> held = new ArrayDeque<>();
 
@@ -119,7 +119,11 @@ final class Proposer {
         continue;
       }
       if (leader == member && admission.refuses(pending.command)) {
-        fail(pending, Failure.NO_SPACE, answers);
+        if (admission.makesRoom()) {
+          hold(pending);
+        } else {
+          fail(pending, Failure.NO_SPACE, answers);
+        }
         continue;
       }
       if (pending.membership || bytes + pending.command.length > MAX_FORWARD_BYTES) {

@@ -46,6 +46,7 @@ final class RaftLoop {
   private final Proposer proposer;
   private final ForwardedProposals forwards;
   private final Reads reads;
+  private final EarlyReads earlyReads;
   private final LogLoop logLoop;
   private final ApplyLoop applyLoop;
   private final BackgroundLoop background;
@@ -103,6 +104,7 @@ final class RaftLoop {
       Proposer proposer,
       ForwardedProposals forwards,
       Reads reads,
+      EarlyReads earlyReads,
       LogLoop logLoop,
       ApplyLoop applyLoop,
       BackgroundLoop background,
@@ -122,6 +124,8 @@ final class RaftLoop {
     this.proposer = proposer;
     this.forwards = forwards;
     this.reads = reads;
+    this.earlyReads = earlyReads;
+    reads.removals(stateMachine.cluster().removed().size());
     this.logLoop = logLoop;
     this.applyLoop = applyLoop;
     this.background = background;
@@ -263,6 +267,7 @@ final class RaftLoop {
     }
     carryOut(raft.effects());
     noticeLeader();
+    earlyReads.step(now, applied, answers);
     planRest();
     checkInvariants();
     answers.flush();
@@ -375,7 +380,10 @@ final class RaftLoop {
         raft.membershipApplied(index, membership);
         commitDue = true;
       }
-      case LoopMessage.ClusterChanged(var cluster) -> transport.members(cluster);
+      case LoopMessage.ClusterChanged(var cluster) -> {
+        transport.members(cluster);
+        reads.removals(cluster.removed().size());
+      }
       case LoopMessage.Unreachable(long member) -> {
         raft.peerUnreachable(member);
         if (member == raft.leader()) {
@@ -480,6 +488,8 @@ final class RaftLoop {
     switch (message) {
       case Consensus(var consensus) -> raft.step(consensus);
       case Forward forward -> forwards.add(forward);
+      case PeerMessage.ExposureRequest request -> earlyReads.asked(request);
+      case PeerMessage.ExposureResponse response -> earlyReads.answered(response, now, answers);
       case ForwardRefused(long from, long to, long term, var reason, var refused) ->
           proposer.refused(term, reason, refused, answers);
     }

@@ -118,6 +118,8 @@ public final class RaftReplica implements Replica, Transport.Receiver {
             proposer,
             new ForwardedProposals(raft, memory.forwarded, transport, admission),
             reads,
+            new EarlyReads(
+                config.member(), raft, reads, stateMachine, transport, config.incarnation()),
             logLoop,
             applyLoop,
             background,
@@ -341,6 +343,11 @@ public final class RaftReplica implements Replica, Transport.Receiver {
   @Override
   public boolean isShortOfSpace() {
     return space.isShort();
+  }
+
+  @Override
+  public boolean makesRoom() {
+    return space.makesRoom();
   }
 
   /**

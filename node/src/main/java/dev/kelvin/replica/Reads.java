@@ -21,16 +21,29 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Reads {
   record Read(Executor executor, Barrier barrier, long deadline) {}
 
-  private record Ready(long index, List<Read> reads) {}
+  /**
+   * @param removals how many members the cluster had removed when the index was asked for
+   */
+  private record Asked(int removals, List<Read> reads) {}
+
+  /**
+   * @param number counts the indexes that have arrived
+   */
+  private record Ready(long index, long number, int removals, List<Read> reads) {}
 
   private final AtomicInteger credit;
   private final ReplicaMeter meter;
   private final PriorityQueue<Ready> ready =
       new PriorityQueue<>((a, b) -> Long.compare(a.index, b.index));
-  private final Map<Long, List<Read>> asked = new HashMap<>();
+  private final Map<Long, Asked> asked = new HashMap<>();
   private List<Read> waiting = new ArrayList<>();
   private long nextContext;
   private int maxAsked = 1;
+  private long readyCount;
+  private int removals;
+
+  /** That of the last reads for which all entries were applied; -1 before the first. */
+  private int caughtUpRemovals = -1;
 
   /** Whether the last answer had no index. To ask again at once would most likely fail, too. */
   private boolean refused;
@@ -84,25 +97,25 @@ final class Reads {
       return;
     }
     long context = nextContext++;
-    asked.put(context, waiting);
+    asked.put(context, new Asked(removals, waiting));
     waiting = new ArrayList<>();
     raft.readIndex(context);
   }
 
   void decided(ReadState state, long applied, CallbackBatch batch) {
-    var reads = asked.remove(state.context());
-    if (reads == null) {
+    var request = asked.remove(state.context());
+    if (request == null) {
       return;
     }
+    var reads = request.reads;
     refused = state.index() < 0;
     if (refused) {
       meter.readIndexesFailed.increment();
       // The request can be repeated at any time, because a read changes nothing.
       waiting.addAll(reads);
-    } else if (state.index() <= applied) {
-      release(reads, batch);
     } else {
-      ready.add(new Ready(state.index(), reads));
+      ready.add(new Ready(state.index(), ++readyCount, request.removals, reads));
+      applied(applied, batch);
     }
   }
 
@@ -113,8 +126,33 @@ final class Reads {
 
   void applied(long index, CallbackBatch batch) {
     while (!ready.isEmpty() && ready.peek().index <= index) {
-      release(ready.poll().reads, batch);
+      var entry = ready.poll();
+      caughtUpRemovals = Math.max(caughtUpRemovals, entry.removals);
+      release(entry.reads, batch);
     }
+  }
+
+  /** Sets how many members the cluster has removed. */
+  void removals(int count) {
+    removals = count;
+  }
+
+  /** Whether this process has caught up with the leader since that many members were removed. */
+  boolean hasCaughtUp(int sinceRemovals) {
+    return caughtUpRemovals == sinceRemovals;
+  }
+
+  /** Returns a number that stands for the reads that wait for entries now. */
+  long lastReady() {
+    return readyCount;
+  }
+
+  /** Lets the reads of {@link #lastReady} go on without their entries. */
+  void releaseEarly(long lastNumber, CallbackBatch batch) {
+    ready.stream()
+        .filter(entry -> entry.number <= lastNumber)
+        .forEach(entry -> release(entry.reads, batch));
+    ready.removeIf(entry -> entry.number <= lastNumber);
   }
 
   /**
@@ -141,8 +179,8 @@ final class Reads {
       }
       waiting = kept;
     }
-    for (var reads : asked.values()) {
-      reads.removeIf(
+    for (var request : asked.values()) {
+      request.reads.removeIf(
           read -> {
             boolean expired = expired(read, now, batch);
             if (expired) {
@@ -163,7 +201,7 @@ final class Reads {
       fail(read, failure, batch);
     }
     waiting.clear();
-    asked.values().forEach(reads -> reads.forEach(read -> fail(read, failure, batch)));
+    asked.values().forEach(request -> request.reads.forEach(read -> fail(read, failure, batch)));
     asked.clear();
     ready.forEach(entry -> entry.reads.forEach(read -> fail(read, failure, batch)));
     ready.clear();

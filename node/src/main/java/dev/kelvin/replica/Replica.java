@@ -118,6 +118,11 @@ public interface Replica {
   /** View of the group, at most a tick old. */
   RaftStatus status();
 
+  /** Whether a write that finds no room waits for a compaction, instead of being refused. */
+  default boolean makesRoom() {
+    return false;
+  }
+
   /** Ticks of 10 ms since a leader was last known here; -1 if none ever was. */
   long leaderSilenceTicks();
 

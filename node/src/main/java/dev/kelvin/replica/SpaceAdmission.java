@@ -26,6 +26,11 @@ final class SpaceAdmission {
     return space.anyWaits();
   }
 
+  /** Whether a command that is refused should be tried again, because space is coming back. */
+  boolean makesRoom() {
+    return space.makesRoom();
+  }
+
   /** Counts the command unless it is refused. */
   boolean refuses(byte[] command) {
     if (!hasRoom(0) && GrowthCheck.adds(codec, command)) {

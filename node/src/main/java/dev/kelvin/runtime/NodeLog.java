@@ -163,7 +163,7 @@ final class NodeLog {
 
       @Override
       public void proposalsHeld() {
-        LOG.debug("writes wait for a leader that takes them");
+        LOG.debug("writes wait for a leader that takes them, or for disk space");
       }
 
       @Override

@@ -500,13 +500,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
     var identity = identity();
     ClusterRecovery.complete(directory, config.storage(), identity);
     become(identity.recovered());
-    LOG.warnf(
-        "recovered as cluster %016x%s",
-        clusterId(),
-        identity.bump() > 0
-            ? ""
-            : ", without bump-revision: clients that saw later revisions can miss events, so"
-                + " restart them");
+    LOG.warnf("recovered as cluster %016x", clusterId());
   }
 
   @Override

@@ -89,7 +89,8 @@ abstract class NodeView implements Node, ManagedNode {
 
   @Override
   public boolean compactsAutomatically() {
-    return !config.autoCompaction().off();
+    return !config.autoCompaction().off()
+        || group().filter(RaftGroup::compactsForSpace).isPresent();
   }
 
   @Override

@@ -84,7 +84,7 @@ public final class DiskSpaceMonitor implements AutoCloseable {
       long needed = reserve.getAsLong();
       judge(bytes, needed);
       space.tight(bytes - needed < logBytes);
-      space.limit(applied + bytes - needed);
+      space.limit(applied + Math.min(bytes - needed, space.quotaRoomBytes()));
       measured.accept(bytes - needed);
       trouble = "";
     } catch (IOException e) {
@@ -101,7 +101,7 @@ public final class DiskSpaceMonitor implements AutoCloseable {
   }
 
   private void judge(long bytes, long reserve) {
-    boolean now = below ? bytes < reserve + reserve / 8 : bytes < reserve;
+    boolean now = below ? bytes < reserve + reserve / 8 : bytes < reserve && !space.makesRoom();
     if (now == below) {
       return;
     }

@@ -112,7 +112,7 @@ public interface Reader {
   void whenRemoved(long compaction, Consumer<Boolean> then);
 
   /**
-   * Visits the changes from a position on, in order.
+   * Visits the changes from a position on, in order, and up to the next skipped revisions.
    *
    * @param from revision to begin at
    * @param sub order of the first change within that revision

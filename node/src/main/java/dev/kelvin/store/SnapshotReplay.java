@@ -32,6 +32,7 @@ import dev.kelvin.store.rocks.ProvenanceRow;
 import dev.kelvin.store.rocks.StoreConfig;
 import dev.kelvin.store.snapshot.BadSnapshotFileException;
 import dev.kelvin.store.snapshot.Checkpoints;
+import dev.kelvin.store.snapshot.NewCluster;
 import dev.kelvin.store.snapshot.Restoration;
 import dev.kelvin.store.snapshot.RevisionBump;
 import dev.kelvin.store.snapshot.SnapshotExport;
@@ -40,7 +41,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
@@ -166,13 +166,14 @@ public final class SnapshotReplay implements AutoCloseable {
    *
    * @param revision those up to it are skipped, as {@link RevisionBump} describes it; 0 for none
    * @param replacedIds other clusters in whose place the new one is founded
+   * @param highestRevision the highest that they or this one are known to have reached
    */
-  public void finish(long revision, List<Long> replacedIds) {
+  public void finish(long revision, List<Long> replacedIds, long highestRevision) {
     long revisions = Math.max(0, revision - reader().revision());
-    if (revisions == 0 && replacedIds.isEmpty()) {
+    if (revisions == 0 && replacedIds.isEmpty() && highestRevision <= store.revision()) {
       return;
     }
-    var provenance = store.provenance().toBuilder().setBumped(revisions > 0);
+    var provenance = store.provenance().toBuilder().setHighestRevision(highestRevision);
     provenance.addAllClusterIds(replacedIds);
     store.flush();
     store.close();
@@ -193,7 +194,7 @@ public final class SnapshotReplay implements AutoCloseable {
   public static HistoryStatus found(Path snapshot, Path work) {
     var directory = FileStoreDirectory.open(work.resolve("store"));
     new Restoration(snapshot, 0, false)
-        .restore(directory, CONFIG, new MemberChange.Found(1, FOUNDER), Optional.empty(), 0);
+        .restore(directory, CONFIG, new NewCluster(new MemberChange.Found(1, FOUNDER), 0));
     try (var founded = Store.open(directory, CONFIG)) {
       return founded.digest();
     }

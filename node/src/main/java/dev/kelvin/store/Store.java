@@ -115,6 +115,11 @@ public final class Store implements StateMachine, Reader {
   }
 
   @Override
+  public long exposedIndex() {
+    return live.exposedIndex();
+  }
+
+  @Override
   public Position durable() {
     return use(OpenStore::durable);
   }
@@ -395,7 +400,8 @@ public final class Store implements StateMachine, Reader {
   @Override
   public ChangesRead changes(long from, int sub, ChangeVisitor visitor) {
     return read(
-        source -> source.changes(from, sub, change -> visitor.visit(change, source::previous)));
+        source ->
+            source.changesUpToSkip(from, sub, change -> visitor.visit(change, source::previous)));
   }
 
   @Override
@@ -452,6 +458,16 @@ public final class Store implements StateMachine, Reader {
    */
   public boolean reclaim(boolean paced) {
     return use(state -> state.database().reclaim(paced));
+  }
+
+  /** As {@link ReplacedVersions#after}. */
+  public ReplacedVersions replacedAfter(long revision, long maxBytes) {
+    return read(source -> ReplacedVersions.after(source, revision, maxBytes));
+  }
+
+  /** The bytes that events take in files, for each of their own. */
+  public double compression() {
+    return live.database().compression();
   }
 
   public StoreSizes sizes() {

@@ -108,15 +108,16 @@ final class CatchUp {
     if (watcher.closed) {
       return;
     }
-    if (watcher.next < read.compacted()) {
-      watcher.stream.compacted(watcher, read.revision(), read.compacted());
+    long kept = read.firstKept(watcher.next);
+    if (watcher.next < kept) {
+      watcher.stream.compacted(watcher, read.revision(), kept);
       return;
     }
     if (!delivery.left() && stop != null) {
       delivery.finishBefore(stop.revision());
       delivery.leaveAt(stop.revision(), stop.sub());
     } else if (!delivery.left()) {
-      delivery.finish(read.revision());
+      delivery.finish(read.through());
       delivery.leaveAt(read.through() + 1, 0);
     }
     watches.forward(watcher, delivery == first);

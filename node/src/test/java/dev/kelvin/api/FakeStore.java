@@ -43,6 +43,7 @@ import dev.kelvin.store.model.LeaseKeys;
 import dev.kelvin.store.model.Outcome;
 import dev.kelvin.store.model.Past;
 import dev.kelvin.store.model.RangeCursor;
+import dev.kelvin.store.model.RevisionSkips;
 import dev.kelvin.store.snapshot.SnapshotExport;
 import dev.kelvin.store.tenant.Tenants;
 import java.util.Arrays;
@@ -284,7 +285,7 @@ public final class FakeStore implements Reader {
 
   @Override
   public ChangesRead changes(long from, int sub, ChangeVisitor visitor) {
-    return new ChangesRead(0, revision(), revision());
+    return new ChangesRead(0, RevisionSkips.NONE, revision(), revision());
   }
 
   @Override

@@ -53,7 +53,9 @@ class ManualTest {
   @Test
   void everyLinkLeadsToAFileAndAHeading() throws IOException {
     var pages = new ArrayList<>(files(DOCS, ".md"));
-    Stream.of("README.md", "CONTRIBUTING.md", "SECURITY.md").map(ROOT::resolve).forEach(pages::add);
+    Stream.of("README.md", "CONTRIBUTING.md", "SECURITY.md", "CHANGELOG.md")
+        .map(ROOT::resolve)
+        .forEach(pages::add);
     var broken = new ArrayList<String>();
     for (var page : pages) {
       for (var link : find("]\\(([^):\\s]+)\\)", Files.readString(page)).toList()) {

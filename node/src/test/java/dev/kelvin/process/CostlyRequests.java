@@ -55,6 +55,7 @@ final class CostlyRequests {
     GUARDED_PUT,
     VALUE_COMPARES,
     READS_IN_WRITE,
+    COUNTS_IN_WRITE,
     COPIES,
     PREVIOUS_VALUES,
     LARGE_PUT,
@@ -121,6 +122,12 @@ final class CostlyRequests {
                   txn(
                       some(16),
                       i -> get(i % 2 == 0 ? range("k/").setCountOnly(true).build() : sorted()))));
+      // It would take minutes, so its client always hangs up.
+      case COUNTS_IN_WRITE -> {
+        var counts = txn(96, _ -> get(range("k/").setCountOnly(true).build()));
+        kv.withDeadlineAfter(Duration.ofMillis(500 + random.nextInt(1000)))
+            .txn(touch(txn(30, _ -> RequestOp.newBuilder().setRequestTxn(counts).build())));
+      }
       case COPIES -> kv.txn(txn(some(VALUES), i -> put(copy(i))).build());
       case PREVIOUS_VALUES ->
           kv.txn(txn(some(4), i -> put(copy(i).toBuilder().setPrevKv(true).build())).build());

@@ -3,6 +3,7 @@ package dev.kelvin.process;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.checker.process.NodeProcess;
@@ -13,7 +14,12 @@ import dev.kelvin.proto.etcdserverpb.LeaseGrpc;
 import dev.kelvin.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kelvin.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kelvin.store.Feed;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
@@ -37,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A tenant, a user with a prefix and a user without rights send {@link CostlyRequests} to three
- * members. A calm client notices no failure.
+ * members. They fall quiet in between, and hang up. A calm client notices no failure.
  */
 @Tag("slow")
 class FairnessIT {
@@ -50,6 +56,9 @@ class FairnessIT {
   private static final List<String> LOUD = List.of("tenant", "user", "stranger");
   private static final int CALLS_PER_MEMBER = 3;
   private static final int LEASE_SECONDS = 5;
+
+  /** After this time, a member gives all to the next client. */
+  private static final Duration FORGOTTEN = Duration.ofSeconds(11);
 
   @TempDir Path dir;
   @AutoClose private LocalCluster cluster;
@@ -88,6 +97,7 @@ class FairnessIT {
       new CostlyRequests(new Random(SEED), name + "/")
           .fill(KVGrpc.newBlockingStub(channel(name, first)));
     }
+    aLoneClientHangsUp(new Random(SEED));
     var restarted = cluster.nodes.getLast();
     var usual = restart(restarted);
 
@@ -146,9 +156,35 @@ class FairnessIT {
         calmSeconds > 0 && page.sum("kelvin_owner_work_seconds_total", "tenant") > 5 * calmSeconds);
   }
 
+  /** One client has had the members for itself, and has left in the middle of its work. */
+  private void aLoneClientHangsUp(Random random) {
+    var user = LOUD.get(random.nextInt(2));
+    var node = cluster.nodes.get(random.nextInt(cluster.nodes.size()));
+    var loud = channel(user, node);
+    var calm = KVGrpc.newBlockingStub(channel("calm", node));
+    // The last request of another client is only noticed at the next write.
+    KVGrpc.newBlockingStub(loud).put(Feed.put(user + "/alone", ""));
+    LockSupport.parkNanos(FORGOTTEN.toNanos());
+    var requests = new CostlyRequests(random, user + "/");
+    var left =
+        assertThrows(StatusRuntimeException.class, () -> requests.send(Kind.COUNTS_IN_WRITE, loud));
+    assertEquals(Status.Code.DEADLINE_EXCEEDED, left.getStatus().getCode());
+    calm.withDeadlineAfter(Duration.ofSeconds(LEASE_SECONDS)).put(Feed.put("calm/first", ""));
+    node.await("the end of the work", Duration.ofSeconds(15), () -> isIdle(node));
+  }
+
+  private static boolean isIdle(NodeProcess node) {
+    var process = ProcessHandle.of(node.pid()).orElseThrow();
+    var before = process.info().totalCpuDuration().orElseThrow();
+    LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+    return process.info().totalCpuDuration().orElseThrow().minus(before).toMillis() < 250;
+  }
+
   /** Those that need no more than the rights to a prefix, and end by themselves. */
   private List<Kind> missing() {
-    return EnumSet.complementOf(EnumSet.of(Kind.FOR_ROOT, Kind.LEASE_LIST, Kind.LOCK)).stream()
+    return EnumSet.complementOf(
+            EnumSet.of(Kind.FOR_ROOT, Kind.LEASE_LIST, Kind.LOCK, Kind.COUNTS_IN_WRITE))
+        .stream()
         .filter(kind -> !served.contains("tenant " + kind) || !served.contains("user " + kind))
         .toList();
   }
@@ -165,8 +201,12 @@ class FairnessIT {
     var kinds = List.of(Kind.values());
     while (!over) {
       var kind = kinds.get(random.nextInt(kinds.size()));
+      if (random.nextInt(20) == 0) {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(3000)));
+      }
       try {
-        requests.send(kind, channel);
+        requests.send(
+            kind, random.nextInt(5) == 0 ? hangingUp(channel, random.nextInt(300)) : channel);
         served.add(user + " " + kind);
       } catch (StatusRuntimeException e) {
         assertNotEquals(Status.Code.INTERNAL, e.getStatus().getCode(), () -> kind + ": " + e);
@@ -174,6 +214,18 @@ class FairnessIT {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
       }
     }
+  }
+
+  private static Channel hangingUp(Channel channel, int afterMillis) {
+    return ClientInterceptors.intercept(
+        channel,
+        new ClientInterceptor() {
+          @Override
+          public <Q, A> ClientCall<Q, A> interceptCall(
+              MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+            return next.newCall(method, options.withDeadlineAfter(Duration.ofMillis(afterMillis)));
+          }
+        });
   }
 
   /** Puts, reads and lists its keys, and keeps a short lease alive. */

@@ -60,7 +60,8 @@ import org.junit.jupiter.params.provider.CsvSource;
   "8a728fc, false, 1, snapshot.db",
   "577604eb, true, 1, snapshot.db",
   "4eead354, true, 2, snapshot.db snapshot-etcd.db",
-  "6941ef5d, true, 3, snapshot.db snapshot-etcd.db"
+  "6941ef5d, true, 3, snapshot.db snapshot-etcd.db",
+  "39d6f011, true, 4, snapshot.db snapshot-etcd.db"
 })
 @Tag("slow")
 class ReleasedDataIT {
@@ -137,7 +138,7 @@ class ReleasedDataIT {
   void aClusterIsFoundedFromEachSnapshot() throws Exception {
     for (var snapshot : snapshots.split(" ")) {
       try (var node = new NodeProcess(dir, "founded-from-" + snapshot)) {
-        node.start("--bootstrap", "--from-snapshot", dir.resolve(snapshot).toString());
+        node.start("--bootstrap", "--from-snapshot=" + dir.resolve(snapshot), "--bump-revision=0");
         // A file in etcd's format names no cluster format.
         holdsEverything(
             node.awaitReady(),
@@ -208,7 +209,9 @@ class ReleasedDataIT {
   private void takesTheExport(NodeProcess node) throws IOException {
     if (Feature.TENANTS.isIn(clusterFormat)) {
       var keys = asRoot(node, "get", "--prefix", "shop/");
-      assertEquals("6\n", asRoot(node, "del", "--prefix", "shop/"));
+      assertEquals(
+          keys.lines().filter(line -> line.startsWith("shop/")).count() + "\n",
+          asRoot(node, "del", "--prefix", "shop/"));
       asRoot(node, "import", dir.resolve("shop.export").toString(), "--yes");
       assertEquals(keys, asRoot(node, "get", "--prefix", "shop/"));
     }

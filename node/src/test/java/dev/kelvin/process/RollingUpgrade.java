@@ -40,7 +40,8 @@ class RollingUpgrade {
   private static final String FIRST = "8a728fc";
   private static final String SECOND = "577604eb";
   private static final String THIRD = "4eead354";
-  private static final String LAST = "6941ef5d";
+  private static final String FOURTH = "6941ef5d";
+  private static final String LAST = "39d6f011";
   private static final String LEASED = "leased";
   private static final String[] SMALL_LOG = {
     "--log-segment-size", "1MiB", "--log-retention-size", "2MiB"
@@ -62,12 +63,12 @@ class RollingUpgrade {
 
   /** Of those that have tenants. */
   static Stream<String> releasesWithoutReadLimits() {
-    return releases().filter(LAST::equals);
+    return releases().filter(FOURTH::equals);
   }
 
   /** The format of the clusters that a release creates. */
   private static int clusterFormat(String release) {
-    return Map.of(FIRST, 1, SECOND, 1, THIRD, 2, LAST, 3).get(release);
+    return Map.of(FIRST, 1, SECOND, 1, THIRD, 2, FOURTH, 3, LAST, 4).get(release);
   }
 
   private static Path launcher(String commit) throws Exception {
@@ -317,6 +318,13 @@ class RollingUpgrade {
                   .allMatch(member -> member.getFormat() == Feature.NEWEST_COMMAND_VERSION));
       InProcessCommand.run(first, 0, limit);
       InProcessCommand.run(first, 0, "tenant list", "1.0 MiB/s");
+      try (var late = new NodeProcess(dir, "late")) {
+        late.runs(launcher(release)).start("--join=" + node.peerAddress());
+        late.await(
+            "a refusal", Duration.ofSeconds(30), () -> late.output().contains("start a later one"));
+      }
+      node.stop();
+      assertEquals(1, node.runs(launcher(release)).start().awaitExit());
     }
   }
 

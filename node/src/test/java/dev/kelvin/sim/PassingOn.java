@@ -32,6 +32,11 @@ abstract class PassingOn implements StateMachine {
   }
 
   @Override
+  public long exposedIndex() {
+    return inner.exposedIndex();
+  }
+
+  @Override
   public Position durable() {
     return inner.durable();
   }

@@ -27,6 +27,7 @@ import dev.kelvin.store.model.StateMachine.Snapshot;
 import dev.kelvin.store.rocks.FileStoreDirectory;
 import dev.kelvin.store.rocks.StoreConfig;
 import dev.kelvin.store.snapshot.EtcdSnapshots;
+import dev.kelvin.store.snapshot.NewCluster;
 import dev.kelvin.store.snapshot.Restoration;
 import dev.kelvin.store.snapshot.SnapshotExport;
 import java.io.IOException;
@@ -36,7 +37,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -273,7 +273,7 @@ class CopiesTest {
     return () -> {
       var founded = FileStoreDirectory.open(folder());
       new Restoration(file, 0, false)
-          .restore(founded, CONFIG, new MemberChange.Found(9, MEMBER), Optional.empty(), 0);
+          .restore(founded, CONFIG, new NewCluster(new MemberChange.Found(9, MEMBER), 0));
       try (var store = Store.open(founded, CONFIG)) {
         assertEquals(List.of(CLUSTER), store.digest().getProvenance().getClusterIdsList());
         return State.of(store);

@@ -33,6 +33,7 @@ import dev.kelvin.store.model.Outcome;
 import dev.kelvin.store.model.StateMachine;
 import dev.kelvin.store.rocks.FileStoreDirectory;
 import dev.kelvin.store.rocks.StoreConfig;
+import dev.kelvin.store.snapshot.NewCluster;
 import dev.kelvin.store.snapshot.Restoration;
 import dev.kelvin.store.snapshot.SnapshotExport;
 import java.io.IOException;
@@ -41,7 +42,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -136,7 +136,7 @@ class TenantsTest {
   private Store restore(Path file, int clusterFormat) {
     var directory = directory(file.getFileName() + "." + clusterFormat);
     new Restoration(file, 0, false)
-        .restore(directory, CONFIG, FOUND, Optional.empty(), clusterFormat);
+        .restore(directory, CONFIG, new NewCluster(FOUND, clusterFormat));
     return Store.open(directory, CONFIG);
   }
 

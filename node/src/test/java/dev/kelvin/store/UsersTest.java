@@ -27,13 +27,13 @@ import dev.kelvin.store.model.MemberChange;
 import dev.kelvin.store.model.Outcome;
 import dev.kelvin.store.rocks.FileStoreDirectory;
 import dev.kelvin.store.rocks.StoreConfig;
+import dev.kelvin.store.snapshot.NewCluster;
 import dev.kelvin.store.snapshot.Restoration;
 import dev.kelvin.store.snapshot.SnapshotExport;
 import dev.kelvin.store.snapshot.SnapshotFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -226,7 +226,7 @@ class UsersTest {
     var restored = FileStoreDirectory.open(dir.resolve("new"));
     var first = new Member(1, "new", List.of("http://new:1"), List.of(), false, 1, 2);
     new Restoration(file, 0, false)
-        .restore(restored, config, new MemberChange.Found(9, first), Optional.empty(), 1);
+        .restore(restored, config, new NewCluster(new MemberChange.Found(9, first), 1));
     try (var next = Store.open(restored, config)) {
       assertUsersAre(next);
       assertEquals(3, format(next, file));

@@ -91,10 +91,11 @@ final class RestoreCommand {
     try (var store = restore(timeline)) {
       var point = store.point();
       var text = "Restored %s from timeline %s to %s".formatted(point, timeline.id(), file);
+      long highest =
+          all.stream().mapToLong(any -> any.extent().end().revision()).max().orElseThrow();
       Long bumped = null;
       if (bump > 0) {
-        bumped =
-            bump + all.stream().mapToLong(any -> any.extent().end().revision()).max().orElseThrow();
+        bumped = bump + highest;
 
         text += ", as revision " + bumped;
       }
@@ -104,7 +105,7 @@ final class RestoreCommand {
               .filter(id -> !id.equals(timeline.id()))
               .map(Timeline::numberOf)
               .toList();
-      store.save(file, bumped == null ? 0 : bumped, others);
+      store.save(file, bumped == null ? 0 : bumped, others, highest);
       return context.output().success(result(timeline, point, store, bumped), text);
     }
   }

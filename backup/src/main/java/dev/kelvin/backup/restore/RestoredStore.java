@@ -263,9 +263,10 @@ public final class RestoredStore implements AutoCloseable {
    * Writes a snapshot file, and closes this store. The file gets its name when a cluster that is
    * founded from it has the state of this store.
    *
-   * @param bumpedRevision and {@code replacedIds} as for {@link SnapshotReplay#finish}
+   * @param bumpedRevision and the further parameters as for {@link SnapshotReplay#finish}
    */
-  public void save(Path file, long bumpedRevision, List<Long> replacedIds) throws IOException {
+  public void save(Path file, long bumpedRevision, List<Long> replacedIds, long highestRevision)
+      throws IOException {
     progress.accept("Reading all keys for a digest");
     var state =
         compared != null && compared.getNow().getPosition().equals(replay.reached())
@@ -274,7 +275,7 @@ public final class RestoredStore implements AutoCloseable {
     var expected = state.toBuilder();
     var position = expected.getNowBuilder().getPositionBuilder();
     position.setRevision(Math.max(position.getRevision(), bumpedRevision));
-    replay.finish(bumpedRevision, replacedIds);
+    replay.finish(bumpedRevision, replacedIds, highestRevision);
     AtomicFile.write(
         file,
         out ->

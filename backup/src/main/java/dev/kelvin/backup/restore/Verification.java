@@ -64,7 +64,7 @@ public record Verification(List<String> faults, boolean restored, Optional<Long>
     Optional<Long> compared = Optional.empty();
     try (var store = Restore.run(repository, timeline, Optional.empty(), progress, faults::add);
         var file = repository.work().file()) {
-      store.save(file.path(), 0, List.of());
+      store.save(file.path(), 0, List.of(), 0);
       restored = true;
       compared = store.comparedRevision();
     } catch (BackupException e) {

@@ -99,7 +99,7 @@ public record Standing(StandbyStatus status) {
       history
           .getNowBuilder()
           .getPositionBuilder()
-          .setRevision(primary.getFailover().getRevision() + Standbys.SKIPPED_REVISIONS);
+          .setRevision(Standbys.nextRevision(primary.getFailover()));
     }
     return new Standing(next.build());
   }

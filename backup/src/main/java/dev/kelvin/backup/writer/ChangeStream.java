@@ -28,6 +28,9 @@ import org.jspecify.annotations.NullMarked;
 final class ChangeStream {
   private static final long PART_BYTES = 8 << 20;
 
+  /** After a smaller part, the hold follows with its next renewal. */
+  private static final long LARGE_PART_BYTES = 1 << 20;
+
   /** Without these empty parts, a quiet cluster would look like a lost writer. */
   private static final Duration HEARTBEAT = Duration.ofMinutes(1);
 
@@ -152,6 +155,9 @@ final class ChangeStream {
       }
     }
     hold.moveTo(position());
+    if (part.bytes >= LARGE_PART_BYTES) {
+      hold.sendNow(cluster);
+    }
     boolean caughtUp = part.isCompleteAt(uploaded);
     completeAt = caughtUp ? asked : uploaded.end().time();
     return caughtUp && primary ? Progress.CAUGHT_UP : Progress.BEHIND;
@@ -164,6 +170,8 @@ final class ChangeStream {
 
     /** After the last page that was read. */
     private Lineage reached = lineage;
+
+    private long bytes;
 
     Part(Cluster cluster) {
       this.cluster = cluster;
@@ -195,7 +203,6 @@ final class ChangeStream {
     @Override
     public Extent writeTo(OutputStream out) throws IOException {
       var extent = new Extent(position(), position(), uploaded.mark());
-      long bytes = 0;
       for (var page = first; ; page = read(extent.through())) {
         page.writeDelimitedTo(out);
         extent = extent.plus(page);

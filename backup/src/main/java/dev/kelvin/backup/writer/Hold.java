@@ -71,6 +71,11 @@ final class Hold {
     wanted = held.map(request -> request.toBuilder().setPosition(uploaded).build());
   }
 
+  /** Tells the cluster at once where the hold is, because it may be waiting for the space. */
+  void sendNow(Cluster cluster) {
+    wanted.ifPresent(cluster::hold);
+  }
+
   /** Lets the hold expire. */
   void drop() {
     wanted = Optional.empty();

@@ -34,19 +34,27 @@ record Backup(Path directory, List<String> target, String endpoints) {
   }
 
   List<String> arguments(String verb, String... options) {
+    return argumentsOf("backup", verb, options);
+  }
+
+  List<String> argumentsOf(String group, String verb, String... options) {
     return Stream.of(
-            List.of("backup", verb), target, List.of("--work-dir=" + directory), List.of(options))
+            List.of(group, verb), target, List.of("--work-dir=" + directory), List.of(options))
         .flatMap(List::stream)
         .toList();
   }
 
   Result run(String verb, String... options) {
+    return runAs("backup", verb, options);
+  }
+
+  Result runAs(String group, String verb, String... options) {
     var out = new ByteArrayOutputStream();
     var err = new ByteArrayOutputStream();
     int exit =
         dev.kelvin.cli.Main.run(
             BackupMain.PROGRAM,
-            arguments(verb, options).toArray(String[]::new),
+            argumentsOf(group, verb, options).toArray(String[]::new),
             Map.of("KELVIN_ENDPOINTS", endpoints),
             InputStream.nullInputStream(),
             out,

@@ -1,5 +1,6 @@
 package dev.kelvin.backup.command;
 
+import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.checker.process.Place;
@@ -59,6 +60,14 @@ final class Nodes implements AutoCloseable {
         .setValue(ByteString.copyFromUtf8(value));
   }
 
+  static RangeRequest.Builder rangeRequest(String key, String end) {
+    return RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setRangeEnd(ByteString.copyFromUtf8(end));
+  }
+
+  static DeleteRangeRequest deleteRequest(String key, String end) {
+    return DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setRangeEnd(ByteString.copyFromUtf8(end)).build();
+  }
+
   /** Returns the revision. */
   long put(String key, String value) {
     return client.call(Method.PUT, putRequest(key, value).build()).getHeader().getRevision();
@@ -66,12 +75,7 @@ final class Nodes implements AutoCloseable {
 
   /** Deletes the keys below {@code folder/}. */
   void delete(String folder) {
-    client.call(
-        Method.DELETE,
-        DeleteRangeRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8(folder + "/"))
-            .setRangeEnd(ByteString.copyFromUtf8(folder + "0"))
-            .build());
+    client.call(Method.DELETE, deleteRequest(folder + "/", folder + "0"));
   }
 
   /** Returns when the node has removed all that no backup holds. */

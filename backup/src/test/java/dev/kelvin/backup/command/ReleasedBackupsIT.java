@@ -7,8 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.collect.Iterables;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.util.JsonFormat;
 import dev.kelvin.checker.process.FreePorts;
+import dev.kelvin.client.Client;
+import dev.kelvin.client.Credentials;
+import dev.kelvin.client.Endpoint;
+import dev.kelvin.client.Method;
+import dev.kelvin.checker.process.NodeProcess;
+import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.proto.tenant.Tenant;
@@ -16,7 +23,9 @@ import dev.kelvin.store.SnapshotReplay;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,22 +34,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * For each release, two targets that it has written, one of them encrypted, and the keys that its
- * cluster had at two times. With 6941ef5d come the authors and the tenants at the end.
+ * cluster had at two times. From 6941ef5d on, the authors and the tenants at the end come with
+ * them.
  */
 @Tag("beside-others")
 class ReleasedBackupsIT {
   private static final String WITHOUT_TENANTS = "4eead354";
-  private static final String WITH_TENANTS = "6941ef5d";
+  private static final String WITH_STANDBY = "39d6f011";
 
   @TempDir static Path dir;
 
   @BeforeAll
   static void unpack() throws IOException {
-    for (var release : List.of(WITHOUT_TENANTS, WITH_TENANTS)) {
+    for (var release : List.of(WITHOUT_TENANTS, "6941ef5d", WITH_STANDBY)) {
       try (var data =
           new ZipInputStream(
               ReleasedBackupsIT.class.getResourceAsStream("/released/" + release + ".zip"))) {
@@ -62,7 +71,11 @@ class ReleasedBackupsIT {
     "6941ef5d, plain, first, root app reader certificate shop",
     "6941ef5d, plain, second, root app reader certificate shop",
     "6941ef5d, encrypted, first, root app reader certificate shop",
-    "6941ef5d, encrypted, second, root app reader certificate shop"
+    "6941ef5d, encrypted, second, root app reader certificate shop",
+    "39d6f011, plain, first, root app reader certificate shop",
+    "39d6f011, plain, second, root app reader certificate shop",
+    "39d6f011, encrypted, first, root app reader certificate shop",
+    "39d6f011, encrypted, second, root app reader certificate shop"
   })
   void aTimeBringsBackItsKeysLeasesAndUsers(
       String release, String target, String moment, String users) throws IOException {
@@ -82,7 +95,14 @@ class ReleasedBackupsIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"4eead354, plain", "4eead354, encrypted", "6941ef5d, plain", "6941ef5d, encrypted"})
+  @CsvSource({
+    "4eead354, plain",
+    "4eead354, encrypted",
+    "6941ef5d, plain",
+    "6941ef5d, encrypted",
+    "39d6f011, plain",
+    "39d6f011, encrypted"
+  })
   void aTargetIsGoodUpToItsLastRevision(String release, String target) throws IOException {
     var backup = backup(release, target);
     backup.ok("verify", identity(release));
@@ -92,25 +112,23 @@ class ReleasedBackupsIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"plain", "encrypted"})
-  void aTargetKnowsWhoMadeEachChange(String target) throws IOException {
+  @CsvSource({"6941ef5d, plain", "6941ef5d, encrypted", "39d6f011, plain", "39d6f011, encrypted"})
+  void aTargetKnowsWhoMadeEachChange(String release, String target) throws IOException {
     var history =
-        backup(WITH_TENANTS, target)
-            .run("history", identity(WITH_TENANTS), "--prefix=shop/", "--json");
-    assertEquals(text(WITH_TENANTS, "history.json"), history.out(), history.err());
+        backup(release, target).run("history", identity(release), "--prefix=shop/", "--json");
+    assertEquals(text(release, "history.json"), history.out(), history.err());
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"plain", "encrypted"})
-  void aTenantComesBackWithItsLimitsAndItsUsage(String target) throws IOException {
-    var backup = backup(WITH_TENANTS, target);
-    backup.restore(identity(WITH_TENANTS));
+  @CsvSource({"6941ef5d, plain", "6941ef5d, encrypted", "39d6f011, plain", "39d6f011, encrypted"})
+  void aTenantComesBackWithItsLimitsAndItsUsage(String release, String target) throws IOException {
+    var backup = backup(release, target);
+    backup.restore(identity(release));
     var work = Files.createTempDirectory(dir, "store");
     try (var replay = SnapshotReplay.open(backup.restoredFile(), work)) {
       var store = replay.reader();
       var row = Iterables.getOnlyElement(store.tenants().all()).row();
-      var then =
-          json(WITH_TENANTS, "tenants.json").getAsJsonArray("tenants").get(0).getAsJsonObject();
+      var then = json(release, "tenants.json").getAsJsonArray("tenants").get(0).getAsJsonObject();
       var tenant = Tenant.newBuilder();
       JsonFormat.parser().ignoringUnknownFields().merge(then.toString(), tenant);
       assertEquals(tenant.build(), row.getTenant());
@@ -119,6 +137,44 @@ class ReleasedBackupsIT {
       assertEquals(then.get("leases").getAsInt(), store.leaseCount(tenant.getName()));
       assertEquals(row, store.tenants().ofUser(store.auth(), "shop").row());
     }
+  }
+
+  @Test
+  void aStandbyHasItsCopyAndCanBePromoted() throws IOException {
+    try (var node = new NodeProcess(dir.resolve(WITH_STANDBY), "standby")) {
+      node.start();
+      var login = "--user=root:fifth-standby";
+      var standby = new Backup(dir, backup(WITH_STANDBY, "plain").target(), node.clientAddress());
+      node.awaitPeerPort();
+      var promoted =
+          standby.runAs(
+              "standby", "promote", "--force", "--yes", "--keep-root-password", "--timeout=30s", login);
+      assertEquals(0, promoted.exit(), promoted.err());
+
+      var then = RangeResponse.newBuilder();
+      JsonFormat.parser().ignoringUnknownFields().merge(text(WITH_STANDBY, "now.json"), then);
+      var credentials = Optional.of(new Credentials("root", "fifth-standby"));
+      try (var client =
+          new Client(
+              Endpoint.parseList(node.clientAddress()),
+              Duration.ofSeconds(30),
+              Optional.empty(),
+              credentials)) {
+        var all = ByteString.copyFrom(new byte[1]);
+        var request =
+            RangeRequest.newBuilder()
+                .setKey(all)
+                .setRangeEnd(all)
+                .setRevision(then.getHeader().getRevision());
+        assertEquals(
+            withoutLeases(then.build()), withoutLeases(client.call(Method.RANGE, request.build())));
+      }
+    }
+  }
+
+  /** The file has the numbers of leases as a double holds them. */
+  private static List<KeyValue> withoutLeases(RangeResponse response) {
+    return response.getKvsList().stream().map(kv -> kv.toBuilder().clearLease().build()).toList();
   }
 
   @Test

@@ -90,16 +90,11 @@ final class Site implements AutoCloseable {
   private void start(String group, String verb, String... options) throws IOException {
     kill(verb);
     var words = new ArrayList<>(List.of(NodeProcess.KELVIN.toString()));
-    words.addAll(withTarget(group, verb, options));
+    words.addAll(backup.argumentsOf(group, verb, options));
     var command = ServerProcess.command(words).redirectErrorStream(true);
     command.environment().putAll(variables);
     agents.put(
         verb, command.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start());
-  }
-
-  private List<String> withTarget(String group, String verb, String... options) {
-    return Stream.concat(Stream.of(group), backup.arguments(verb, options).stream().skip(1))
-        .toList();
   }
 
   /** Kills the agent with this verb, if there is one. */
@@ -123,11 +118,11 @@ final class Site implements AutoCloseable {
   }
 
   Backup.Result promote(String... options) {
-    return run(BackupMain.PROGRAM, withTarget("standby", "promote", options));
+    return run(BackupMain.PROGRAM, backup.argumentsOf("standby", "promote", options));
   }
 
   void saveSnapshot() {
-    succeeded(run(BackupMain.PROGRAM, withTarget("backup", "save")));
+    succeeded(run(BackupMain.PROGRAM, backup.argumentsOf("backup", "save")));
   }
 
   /** Runs a command of the command line proper. */

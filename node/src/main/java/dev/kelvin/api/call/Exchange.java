@@ -85,6 +85,12 @@ public interface Exchange {
   default void expect(int bytes) {}
 
   /**
+   * Gives up the place that a write has among those on their way through the log, because it goes
+   * on with a long read. Any thread.
+   */
+  default void leaveWindow() {}
+
+  /**
    * Answers with a response that is read while it is sent.
    *
    * @param answer closed by the server

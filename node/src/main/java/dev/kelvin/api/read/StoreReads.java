@@ -7,8 +7,10 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.store.Reader;
+import dev.kelvin.store.model.Cancellation;
 import dev.kelvin.store.model.Effort;
 import dev.kelvin.store.model.Outcome;
+import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -113,8 +115,11 @@ public final class StoreReads {
    */
   private <T> Runnable carryOut(Exchange exchange, Function<Reader, T> work, Consumer<T> then) {
     try {
-      var result = work.apply(node.member().orElseThrow().reader());
+      var reader = node.member().orElseThrow().reader();
+      var result = Cancellation.unless(exchange::gone, () -> work.apply(reader));
       return () -> then.accept(result);
+    } catch (CancellationException e) {
+      return () -> exchange.refuse(ApiError.TIMEOUT);
     } catch (RuntimeException e) {
       var error = failure(node, e);
       return () -> exchange.refuse(error);

@@ -10,6 +10,7 @@ import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.request.KeyPrefix;
 import dev.kelvin.runtime.LocalMember;
 import dev.kelvin.runtime.Node;
+import dev.kelvin.store.model.RevisionSkips;
 import dev.kelvin.trace.Trace;
 import dev.kelvin.watch.WatchRequest;
 import io.vertx.core.http.HttpServerRequest;
@@ -212,7 +213,8 @@ public class WatchRoutes {
     var watch = wanted.watch;
     var member = member();
     var reader = member.reader();
-    long compacted = reader.compactRevision();
+    long compacted =
+        RevisionSkips.of(reader.journal()).endOf(Math.max(watch.start(), reader.compactRevision()));
     if (watch.start() > 0 && watch.start() < compacted) {
       throw new Problem(410, EventStream.COMPACTED)
           .with("compactRevision", compacted)

@@ -43,6 +43,7 @@ import dev.kelvin.proto.care.StatusResponse;
 import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.proto.care.TransferRequest;
 import dev.kelvin.proto.standby.ClusterRole;
+import dev.kelvin.store.snapshot.RevisionBump;
 import dev.kelvin.tls.ChannelSecurity;
 import dev.kelvin.tls.TlsFailure;
 import io.grpc.Status;
@@ -68,9 +69,9 @@ final class AdminCommand {
       Option.value(
           "--bump-revision",
           "NUMBER",
-          "0",
-          "Skips revisions that the lost members may have used, and marks all up to there as"
-              + " compacted. Without this, clients can miss events.");
+          "auto",
+          "Revisions to skip. auto skips all that the lost members can have used, and keeps the"
+              + " history. A number marks all up to there as compacted. 0 skips none.");
 
   private static final Option DATA_DIR =
       Option.value(
@@ -333,15 +334,17 @@ final class AdminCommand {
       throw new UsageException(
           "the node's version has no " + BUMP.name() + "; upgrade it, or leave the option out");
     }
+    var request =
+        RecoverRequest.newBuilder()
+            .setMemberId(member)
+            .setClusterId(found.getClusterId())
+            .setNewClusterId(Ids.random())
+            .setBestOnly(true);
+    if (bump != RevisionBump.AUTO) {
+      request.setBumpRevision(bump);
+    }
     try {
-      return node.recover(
-          RecoverRequest.newBuilder()
-              .setMemberId(member)
-              .setClusterId(found.getClusterId())
-              .setNewClusterId(Ids.random())
-              .setBumpRevision(bump)
-              .setBestOnly(true)
-              .build());
+      return node.recover(request.build());
     } catch (StatusRuntimeException e) {
       var code = e.getStatus().getCode();
       if (code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED) {

@@ -87,7 +87,8 @@ public final class OptionParser {
               + " out");
     }
     var sizes = new StorageOptionParser(this);
-    var storage = sizes.parse(memory());
+    var compaction = autoCompaction();
+    var storage = sizes.parse(memory(), !compaction.keepsAll());
     return new Options(
         name,
         get(ServerOption.DATA_DIR, OptionParser::path),
@@ -112,10 +113,11 @@ public final class OptionParser {
         get(ServerOption.EXIT_ZERO_WHEN_STOPPED, OptionParser::bool),
         get(ServerOption.STRICT_READINESS, OptionParser::bool),
         get(ServerOption.FORCE_NEW_CLUSTER, OptionParser::bool),
+        get(ServerOption.BUMP_REVISION, OptionParser::bump),
         replication(sizes.logRetentionBytes()),
         limits(storage.quotaBytes()),
         get(ServerOption.WATCH_PROGRESS_NOTIFY_INTERVAL, OptionParser::progressInterval),
-        autoCompaction(),
+        compaction,
         memory(),
         storage,
         clientTls,
@@ -209,16 +211,16 @@ public final class OptionParser {
   private Optional<Restoration> restoration(boolean bootstrap) {
     long bump = get(ServerOption.BUMP_REVISION, OptionParser::bump);
     boolean mark = get(ServerOption.MARK_COMPACTED, OptionParser::bool);
-    if (values.get(ServerOption.FROM_SNAPSHOT).text().isEmpty()) {
-      if (bump > 0 || mark) {
-        throw new OptionException(
-            spelling(bump > 0 ? ServerOption.BUMP_REVISION : ServerOption.MARK_COMPACTED)
-                + ": is about a cluster founded with "
-                + spelling(ServerOption.FROM_SNAPSHOT));
-      }
-      return Optional.empty();
+    boolean restores = !values.get(ServerOption.FROM_SNAPSHOT).text().isEmpty();
+    if ((bump > 0 || mark)
+        && !restores
+        && !get(ServerOption.FORCE_NEW_CLUSTER, OptionParser::bool)) {
+      throw new OptionException(
+          spelling(bump > 0 ? ServerOption.BUMP_REVISION : ServerOption.MARK_COMPACTED)
+              + ": is about a cluster founded with "
+              + spelling(ServerOption.FROM_SNAPSHOT));
     }
-    if (!bootstrap) {
+    if (restores && !bootstrap) {
       throw new OptionException(
           spelling(ServerOption.FROM_SNAPSHOT)
               + ": founds a cluster, so it needs "
@@ -231,13 +233,19 @@ public final class OptionParser {
               + spelling(ServerOption.MARK_COMPACTED)
               + " go together: clients of the old cluster must be told that revisions were skipped");
     }
-    return Optional.of(
-        new Restoration(get(ServerOption.FROM_SNAPSHOT, OptionParser::path), bump, mark));
+    return restores
+        ? Optional.of(
+            new Restoration(get(ServerOption.FROM_SNAPSHOT, OptionParser::path), bump, mark))
+        : Optional.empty();
   }
 
   public static long bump(String text) {
+    if (text.equals("auto")) {
+      return RevisionBump.AUTO;
+    }
     if (!text.matches("\\d{1,15}") || Long.parseLong(text) > RevisionBump.MAX) {
-      throw new IllegalArgumentException("must be a number from 0 to " + RevisionBump.MAX);
+      throw new IllegalArgumentException(
+          "must be a number from 0 to " + RevisionBump.MAX + ", or auto");
     }
     return Long.parseLong(text);
   }
@@ -310,18 +318,28 @@ public final class OptionParser {
     var mode = get(ServerOption.AUTO_COMPACTION_MODE, OptionParser::compactionMode);
     return get(
         ServerOption.AUTO_COMPACTION_RETENTION,
-        text ->
-            switch (mode) {
-              case PERIODIC -> new AutoCompaction(mode, age(text).toMillis());
-              case REVISION -> new AutoCompaction(mode, revisions(text));
-            });
+        text -> {
+          if (mode == AutoCompaction.Mode.SPACE) {
+            if (!text.equals("auto") && !text.equals("0")) {
+              throw new IllegalArgumentException(
+                  "has no use with the mode space; leave one of them out");
+            }
+            return new AutoCompaction(mode, 0);
+          }
+          if (text.equals("auto")) {
+            return AutoCompaction.AUTO;
+          }
+          return new AutoCompaction(
+              mode, mode == AutoCompaction.Mode.PERIODIC ? age(text).toMillis() : revisions(text));
+        });
   }
 
   private static AutoCompaction.Mode compactionMode(String text) {
     return switch (text) {
       case "periodic" -> AutoCompaction.Mode.PERIODIC;
       case "revision" -> AutoCompaction.Mode.REVISION;
-      default -> throw new IllegalArgumentException("must be periodic or revision");
+      case "space" -> AutoCompaction.Mode.SPACE;
+      default -> throw new IllegalArgumentException("must be periodic, revision or space");
     };
   }
 

@@ -35,6 +35,7 @@ import java.util.stream.Collectors;
  *     cluster for them.
  * @param exitWhenRemoved end the process when the node is removed from its cluster, instead of
  *     waiting for an admin command
+ * @param bumpRevision what {@code forceNewCluster} skips, as in a {@link Restoration}
  * @param memory empty if the sizes follow the machine
  * @param clientTls for all ports but the one for other nodes; empty if they have no TLS
  * @param peerTls for the port for other nodes; empty if it has no TLS
@@ -61,6 +62,7 @@ public record Options(
     boolean exitZeroWhenStopped,
     boolean strictReadiness,
     boolean forceNewCluster,
+    long bumpRevision,
     ReplicationSettings replication,
     Limits limits,
     Duration watchProgressInterval,

@@ -184,8 +184,8 @@ public enum ServerOption {
   BUMP_REVISION(
       "bump-revision",
       "NUMBER",
-      "0",
-      "With --from-snapshot: number of revisions to skip. Needs --mark-compacted."),
+      "auto",
+      "With --from-snapshot or --force-new-cluster: revisions to skip. auto skips all that the old cluster can have used, and keeps the history. 0 skips none. Other numbers need --mark-compacted."),
   MARK_COMPACTED(
       "mark-compacted",
       "BOOLEAN",
@@ -221,12 +221,12 @@ public enum ServerOption {
       "auto-compaction-mode",
       "MODE",
       "periodic",
-      "What automatic compaction keeps: a time (periodic) or revisions (revision)."),
+      "What automatic compaction keeps: a time (periodic), revisions (revision), or what fits beside the live data (space)."),
   AUTO_COMPACTION_RETENTION(
       "auto-compaction-retention",
       "DURATION|NUMBER",
-      "0",
-      "History that automatic compaction keeps: 1h30m, hours, or revisions. 0: all."),
+      "auto",
+      "History that automatic compaction keeps: 1h30m, hours, or revisions. 0: all. auto: what fits beside the live data, or all in a cluster that was bootstrapped with 0 or before 0.6.0."),
   QUOTA_BACKEND_BYTES(
       "quota-backend-bytes",
       "SIZE",

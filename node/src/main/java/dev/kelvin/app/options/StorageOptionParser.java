@@ -54,7 +54,7 @@ final class StorageOptionParser {
         .orElse(logDisk.logBytes());
   }
 
-  StorageSettings parse(Optional<MemoryShares> givenMemory) {
+  StorageSettings parse(Optional<MemoryShares> givenMemory, boolean compactsForSpace) {
     // Whoever sets the heap may have left no room for larger caches.
     var memory =
         givenMemory.or(
@@ -81,6 +81,7 @@ final class StorageOptionParser {
         quotaBytes,
         options.get(
             ServerOption.CLUSTER_FORMAT,
-            text -> text.equals("auto") ? 0 : OptionParser.clusterFormat(text)));
+            text -> text.equals("auto") ? 0 : OptionParser.clusterFormat(text)),
+        compactsForSpace);
   }
 }

@@ -47,7 +47,7 @@ public final class NodeStarter {
       var authenticator = authenticator(options, started);
       var config = config(options, data, tls, restoration, restored);
       if (options.forceNewCluster()) {
-        ForcedRecovery.prepare(config);
+        ForcedRecovery.prepare(config, options.bumpRevision());
       }
       // A replica that cannot continue must end at once, because its state may be wrong from now
       // on.

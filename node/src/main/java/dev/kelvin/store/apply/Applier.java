@@ -136,6 +136,7 @@ public final class Applier {
   }
 
   JournalState journal() {
+    journal.noteReadLimits(tenants.tenants());
     return journal.state();
   }
 

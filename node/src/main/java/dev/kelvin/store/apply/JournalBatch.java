@@ -19,11 +19,13 @@ import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.JournalPositions;
 import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.model.RevisionSkips;
 import dev.kelvin.store.model.Standbys;
 import dev.kelvin.store.rocks.RowBatch;
 import dev.kelvin.store.rocks.RowFormat;
 import dev.kelvin.store.scan.JournalRows;
 import dev.kelvin.store.scan.Source;
+import dev.kelvin.store.tenant.Tenants;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -156,6 +158,20 @@ final class JournalBatch {
     rows.deleteAll(RowFormat.TIME);
   }
 
+  /** Like {@link #restart}, but the times stay. Returns what {@link RevisionSkips#add} does. */
+  long skip(long compacted, long lastRevision, long nextRevision) {
+    dropHolds();
+    state.setSequence(state.getSequence() + 1);
+    return RevisionSkips.add(state, compacted, lastRevision, nextRevision);
+  }
+
+  /** From cluster format 4 on, the format keeps out the releases without read limits. */
+  void noteReadLimits(Tenants tenants) {
+    if (!Standbys.areAllowed(state) && tenants.haveReadLimit()) {
+      state.setReadLimits(true);
+    }
+  }
+
   Outcome switchFormat(SwitchFormatRequest request, ClusterState cluster, long revision) {
     int format = request.getClusterFormat();
     var refusal =
@@ -166,7 +182,10 @@ final class JournalBatch {
       return new Outcome.Failed(refusal);
     }
     if (!Journals.isOn(state)) {
-      state.setClusterFormat(format).setFirstRevision(revision);
+      state
+          .setClusterFormat(format)
+          .setFirstRevision(revision)
+          .setCompactsForSpace(request.getCompactsForSpace());
     } else if (format > state.getClusterFormat()) {
       raiseFormat(format);
       add(revision, entry -> entry.setClusterFormat(format));

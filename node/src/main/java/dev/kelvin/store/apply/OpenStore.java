@@ -77,6 +77,7 @@ public final class OpenStore {
   private final ReentrantLock tidying = new ReentrantLock();
   private volatile long sequence;
   private volatile Meta meta;
+  private volatile long exposedIndex;
   private volatile Alarms alarms;
   private volatile AuthState auth;
   private volatile Tenants tenants;
@@ -114,6 +115,11 @@ public final class OpenStore {
 
   public Meta meta() {
     return meta;
+  }
+
+  /** As {@link StateMachine#exposedIndex}. */
+  public long exposedIndex() {
+    return Math.max(exposedIndex, meta.applied().index());
   }
 
   public Position durable() {
@@ -219,6 +225,7 @@ public final class OpenStore {
     if (states != null) {
       states.pin();
     }
+    exposedIndex = next.applied().index();
     long even = sequence;
     publishing.lock();
     try {

@@ -57,7 +57,7 @@ final class Overlay extends WriteTxn {
    */
   Overlay(
       DatabaseSource base, CachedDatabase database, LeaseBatch leases, RowBatch rows, long room) {
-    super(base.revision(), base.compact());
+    super(base.meta());
     this.base = base;
     this.database = database;
     cache = database.versions();

@@ -1,6 +1,7 @@
 package dev.kelvin.store.apply;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.store.model.RevisionSkips;
 import dev.kelvin.store.model.Version;
 import dev.kelvin.store.scan.ChangedKeys;
 import dev.kelvin.store.scan.DatabaseSource;
@@ -35,6 +36,11 @@ record PinnedSource(
   @Override
   public long compact() {
     return rows.compact();
+  }
+
+  @Override
+  public RevisionSkips skips() {
+    return rows.skips();
   }
 
   @Override

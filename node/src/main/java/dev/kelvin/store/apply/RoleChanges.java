@@ -18,6 +18,7 @@ import dev.kelvin.proto.users.AuthCommand;
 import dev.kelvin.store.command.ReplayChecks;
 import dev.kelvin.store.model.JournalPositions;
 import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.model.RevisionSkips;
 import dev.kelvin.store.model.Standbys;
 import java.util.Base64;
 import java.util.Objects;
@@ -121,7 +122,8 @@ final class RoleChanges {
       return NO_COPY;
     }
     boolean whole = before.getHandedOver() && before.getProgress().getDifferingRevision() == 0;
-    if (request.getEpoch() != before.getEpoch() + 1 || !(whole || request.getForce())) {
+    boolean passed = request.getNextRevision() != 0 && request.getNextRevision() <= revision;
+    if (request.getEpoch() != before.getEpoch() + 1 || !(whole || request.getForce()) || passed) {
       return ApiError.REPLAY_CONFLICT;
     }
     journal.dropGroup();
@@ -165,16 +167,22 @@ final class RoleChanges {
             .setRevision(revision)
             .setSuccessorId(request.getSuccessorId())
             .setEpoch(request.getEpoch())
-            .setCompleteMillis(Standbys.completeMillis(journal.state()));
+            .setCompleteMillis(Standbys.completeMillis(journal.state()))
+            .setNextRevision(request.getNextRevision());
     journal.standby(
         Standbys.branch(before, request.getSuccessorId())
             .setEpoch(request.getEpoch())
             .setFailover(failover));
-    long bumped = revision + Standbys.SKIPPED_REVISIONS;
-    applier.revisions().end(bumped);
+    long next = Standbys.nextRevision(failover);
+    applier.revisions().end(next);
     applier.revisions().withholdChanges();
-    applier.state().compact(bumped);
-    journal.restart(bumped);
+    if (request.getNextRevision() == 0) {
+      applier.state().compact(next);
+      journal.restart(next);
+    } else {
+      applier.state().compact(journal.skip(applier.state().compact(), revision, next));
+      applier.state().skips(RevisionSkips.of(journal.state()));
+    }
   }
 
   private @Nullable ApiError fence(Failover failover) {

@@ -48,7 +48,7 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
    */
   StreamedWrite(
       CachedDatabase database, Meta meta, LeaseBatch leases, RowBatch rows, long partBytes) {
-    super(meta.revision(), meta.compact());
+    super(meta);
     this.database = database;
     this.leases = leases;
     this.rows = rows;

@@ -1,7 +1,9 @@
 package dev.kelvin.store.apply;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.store.model.RevisionSkips;
 import dev.kelvin.store.model.Version;
+import dev.kelvin.store.rocks.Meta;
 import dev.kelvin.store.scan.DatabaseSource;
 import dev.kelvin.store.scan.Source;
 import java.util.function.BiConsumer;
@@ -13,10 +15,12 @@ import java.util.function.BiConsumer;
 abstract class WriteTxn implements Source {
   private long revision;
   private long compact;
+  private RevisionSkips skips;
 
-  WriteTxn(long revision, long compact) {
-    this.revision = revision;
-    this.compact = compact;
+  WriteTxn(Meta before) {
+    revision = before.revision();
+    compact = before.compact();
+    skips = before.skips();
   }
 
   /** Returns the revision before the current command. */
@@ -36,6 +40,15 @@ abstract class WriteTxn implements Source {
 
   final void compact(long now) {
     compact = now;
+  }
+
+  @Override
+  public final RevisionSkips skips() {
+    return skips;
+  }
+
+  final void skips(RevisionSkips now) {
+    skips = now;
   }
 
   /** Returns the newest version of a key, or null if the key does not exist. */

@@ -8,6 +8,7 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.format.Feature;
 import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.proto.journal.JournalState;
+import dev.kelvin.proto.standby.StandbyCommand;
 import dev.kelvin.proto.tenant.TenantCommand;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.Journals;
@@ -54,7 +55,8 @@ public final class CommandCodec {
       case FORMAT -> ofSwitch(payload);
       case MARK, HOLD, REPLAY -> Feature.JOURNAL.commandVersion();
       case TENANT -> ofTenantChange(payload);
-      case STANDBY, INSTALL -> Feature.STANDBY.commandVersion();
+      case STANDBY -> ofRoleChange(payload);
+      case INSTALL -> Feature.STANDBY.commandVersion();
       case AUTH -> Feature.USERS.commandVersion();
       default -> client.isNobody() ? 1 : Feature.USERS.commandVersion();
     };
@@ -80,6 +82,16 @@ public final class CommandCodec {
           .commandVersion();
     } catch (InvalidProtocolBufferException e) {
       return Feature.TENANTS.commandVersion();
+    }
+  }
+
+  /** An earlier release would go on at another revision after a failover. */
+  private static int ofRoleChange(byte[] payload) {
+    try {
+      boolean skips = StandbyCommand.parseFrom(payload).getPromotion().getNextRevision() != 0;
+      return (skips ? Feature.SKIPPED_REVISIONS : Feature.STANDBY).commandVersion();
+    } catch (InvalidProtocolBufferException e) {
+      return Feature.STANDBY.commandVersion();
     }
   }
 
@@ -194,6 +206,9 @@ public final class CommandCodec {
     if (version == Feature.READ_LIMITS.commandVersion()) {
       return "read limits";
     }
+    if (version == Feature.SKIPPED_REVISIONS.commandVersion()) {
+      return "skipped revisions";
+    }
     int format = Feature.clusterFormatOf(version);
     return format > 1 ? "cluster format " + format : "users and roles";
   }
@@ -203,8 +218,10 @@ public final class CommandCodec {
     if (users.used() && version < Feature.USERS.commandVersion()) {
       return ApiError.MEMBER_TOO_OLD;
     }
-    return Journals.isOn(journal) && version < Feature.commandVersionOf(journal.getClusterFormat())
-        ? ApiError.FORMAT_TOO_NEW
-        : null;
+    int needed =
+        journal.getSkipsCount() > 0
+            ? Feature.SKIPPED_REVISIONS.commandVersion()
+            : Journals.isOn(journal) ? Feature.commandVersionOf(journal.getClusterFormat()) : 0;
+    return version < needed ? ApiError.FORMAT_TOO_NEW : null;
   }
 }

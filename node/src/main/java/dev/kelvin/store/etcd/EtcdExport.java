@@ -179,7 +179,10 @@ public final class EtcdExport implements SnapshotContent {
           bolt.bucket(EtcdFile.META).put(name, new RevisionKey(meta.compact(), 0, false).encode());
         }
       }
-      bolt.bucket(EtcdFile.ORIGIN).put(EtcdFile.ORIGIN, origin.toByteArray());
+      bolt.bucket(EtcdFile.ORIGIN)
+          .put(
+              EtcdFile.ORIGIN,
+              origin.toBuilder().addAllSkips(meta.skips().all()).build().toByteArray());
       for (var alarm : alarms) {
         bolt.bucket(EtcdFile.ALARMS).put(alarm, new byte[0]);
       }

@@ -3,11 +3,11 @@ package dev.kelvin.store.etcd;
 import com.google.protobuf.ByteString;
 import dev.kelvin.proto.etcdfiles.Origin;
 import dev.kelvin.proto.etcdfiles.StoredLease;
+import dev.kelvin.proto.journal.JournalState;
 import dev.kelvin.store.apply.Alarms;
 import dev.kelvin.store.model.Alarm;
 import dev.kelvin.store.model.Change;
 import dev.kelvin.store.model.ClusterState;
-import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Lease;
 import dev.kelvin.store.model.Position;
 import dev.kelvin.store.model.Version;
@@ -21,6 +21,7 @@ import dev.kelvin.store.scan.CachedDatabase;
 import dev.kelvin.store.scan.DatabaseSource;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
 import org.jboss.logging.Logger;
@@ -90,7 +91,9 @@ public final class EtcdImport {
             ClusterState.EMPTY,
             true,
             users.used(),
-            Journals.NONE);
+            JournalState.newBuilder()
+                .addAllSkips(file.origin().map(Origin::getSkipsList).orElse(List.of()))
+                .build());
     batch.put(Meta.ROW, meta.encode());
     if (ofKelvin) {
       file.tenants().forEach(row -> TenantRows.put(batch, row));

@@ -11,4 +11,9 @@ import org.jspecify.annotations.NullMarked;
  * @param revision current revision
  */
 @NullMarked
-public record ChangesRead(long compacted, long through, long revision) {}
+public record ChangesRead(long compacted, RevisionSkips skips, long through, long revision) {
+  /** Returns the first revision at which a watch can go on, from this one on. */
+  public long firstKept(long from) {
+    return skips.endOf(Math.max(from, compacted));
+  }
+}

@@ -3,8 +3,10 @@ package dev.kelvin.store.model;
 import com.google.common.collect.Iterables;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.format.Feature;
+import dev.kelvin.format.RevisionClock;
 import dev.kelvin.proto.journal.JournalStateOrBuilder;
 import dev.kelvin.proto.standby.ClusterRole;
+import dev.kelvin.proto.standby.FailoverOrBuilder;
 import dev.kelvin.proto.standby.Progress;
 import dev.kelvin.proto.standby.StandbyState;
 import org.jspecify.annotations.NullMarked;
@@ -15,9 +17,6 @@ import org.jspecify.annotations.Nullable;
 public final class Standbys {
   /** The hold that a standby has for itself. Backups take over from it after a promotion. */
   public static final String HOLD = "standby";
-
-  /** By a failover: more than a primary can have written after the last change in its backup. */
-  public static final long SKIPPED_REVISIONS = 1_000_000_000;
 
   private static final int MAX_EARLIER_TIMELINES = 100;
 
@@ -75,6 +74,13 @@ public final class Standbys {
     return journal.getStandby().getTimelineId() == 0
         ? -1
         : Math.max(0, nowMillis - completeMillis(journal));
+  }
+
+  /** Returns the revision at which the successor of a failover went on. */
+  public static long nextRevision(FailoverOrBuilder failover) {
+    return failover.getNextRevision() == 0
+        ? failover.getRevision() + RevisionClock.MIN_SKIP
+        : failover.getNextRevision();
   }
 
   /** Returns the state of a primary that leaves its timeline for one that descends from it. */

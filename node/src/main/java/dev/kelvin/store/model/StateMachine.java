@@ -55,6 +55,9 @@ public interface StateMachine extends AutoCloseable {
   /** Returns the position of the last applied entry. */
   Position applied();
 
+  /** Like the index of {@link #applied}, but it rises before any reader can see the entry. */
+  long exposedIndex();
+
   /**
    * Returns the position of the last entry whose effects survive a power loss. The log must keep
    * all entries after it.

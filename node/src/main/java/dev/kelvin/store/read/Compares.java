@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.kelvin.proto.etcdserverpb.Compare;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.request.CompareCosts;
+import dev.kelvin.store.model.RangeCursor;
 import dev.kelvin.store.model.Version;
 import dev.kelvin.store.scan.Source;
 
@@ -26,6 +27,9 @@ public record Compares(Source state, long revision) {
     boolean any = false;
     try (var scan = state.scan(compare.getKey(), Ranges.end(compare.getRangeEnd()), revision)) {
       while (scan.next()) {
+        if (state.retired()) {
+          throw new RangeCursor.GoneException();
+        }
         any = true;
         if (!holds(compare, scan.version())) {
           return false;

@@ -21,7 +21,9 @@ public final class Ranges {
     if (revision > source.revision()) {
       return ApiError.FUTURE_REVISION;
     }
-    return revision > 0 && revision < source.compact() ? ApiError.COMPACTED : null;
+    return revision > 0 && (revision < source.compact() || source.skips().contains(revision))
+        ? ApiError.COMPACTED
+        : null;
   }
 
   public static boolean single(ByteString rangeEnd) {

@@ -346,6 +346,11 @@ public class Database {
     }
   }
 
+  /** The bytes that events take in files, for each of their own. */
+  public double compression() {
+    return kept.compression();
+  }
+
   /** Makes {@link #sizes} more exact. Can read from the disk. */
   public void measure() {
     try {

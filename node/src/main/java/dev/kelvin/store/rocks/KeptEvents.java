@@ -37,6 +37,10 @@ final class KeptEvents {
         0, (long) ((firstBytes + writtenBytes.get() - removedBytes.get()) * compression));
   }
 
+  double compression() {
+    return compression;
+  }
+
   /** Corrects the count by what the database holds. Can read from the disk. */
   void measure(RocksDB db, ColumnFamilyHandle events) throws RocksDBException {
     // In this order, what changes meanwhile can only be counted too high.

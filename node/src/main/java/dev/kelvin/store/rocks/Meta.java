@@ -9,6 +9,7 @@ import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.JournalPositions;
 import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Position;
+import dev.kelvin.store.model.RevisionSkips;
 import dev.kelvin.store.model.Standbys;
 import dev.kelvin.store.model.UnknownFormatException;
 import java.io.ByteArrayInputStream;
@@ -64,6 +65,14 @@ public record Meta(
     return new Meta(applied, revision, compact, cluster, indexed, users, state);
   }
 
+  public Meta withRevisions(long current, long compacted) {
+    return new Meta(applied, current, compacted, cluster, indexed, users, journal);
+  }
+
+  public RevisionSkips skips() {
+    return RevisionSkips.of(journal);
+  }
+
   public long timelineId() {
     return Standbys.timelineId(journal, cluster.id());
   }
@@ -85,15 +94,17 @@ public record Meta(
 
   /**
    * Returns the format of the row, which is also that of the whole store. It keeps out builds that
-   * would let everybody in for lack of users, leave gaps in the journal or among the authors, or
-   * let a standby take writes.
+   * would let everybody in for lack of users, leave gaps in the journal or among the authors, let a
+   * standby take writes, drop read limits, or serve skipped revisions.
    */
   public int format() {
     return (indexed ? PLAIN : UNINDEXED)
         + (users ? Feature.USERS.storeFlag() : 0)
         + (Journals.isOn(journal) ? Feature.JOURNAL.storeFlag() : 0)
         + (Journals.hasAuthors(journal) ? Feature.AUTHORS.storeFlag() : 0)
-        + (Standbys.areAllowed(journal) ? Feature.STANDBY.storeFlag() : 0);
+        + ((Standbys.areAllowed(journal) ? Feature.STANDBY.storeFlag() : 0)
+            | (journal.getReadLimits() ? Feature.READ_LIMITS.storeFlag() : 0))
+        + (journal.getSkipsCount() > 0 ? Feature.SKIPPED_REVISIONS.storeFlag() : 0);
   }
 
   /**
@@ -135,7 +146,8 @@ public record Meta(
       int format = in.readInt();
       check(format);
       int flags = format - PLAIN;
-      boolean journal = (flags & Feature.JOURNAL.storeFlag()) != 0;
+      boolean journal =
+          (flags & (Feature.JOURNAL.storeFlag() | Feature.SKIPPED_REVISIONS.storeFlag())) != 0;
       return new Meta(
           new Position(in.readLong(), in.readLong()),
           in.readLong(),

@@ -3,9 +3,11 @@ package dev.kelvin.store.scan;
 import com.google.protobuf.ByteString;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.proto.tenant.TenantRow;
+import dev.kelvin.store.model.Cancellation;
 import dev.kelvin.store.model.Change;
 import dev.kelvin.store.model.ChangesRead;
 import dev.kelvin.store.model.Journals;
+import dev.kelvin.store.model.RevisionSkips;
 import dev.kelvin.store.model.Version;
 import dev.kelvin.store.rocks.Meta;
 import dev.kelvin.store.rocks.RowFormat;
@@ -26,6 +28,8 @@ import org.rocksdb.Snapshot;
  * can be used while entries are applied. Without a snapshot, only the applying thread may use it.
  */
 public final class DatabaseSource implements Source, AutoCloseable {
+  private static final int STEPS_PER_CHECK = 256;
+
   private final CachedDatabase database;
   private final RocksDB db;
   private final Snapshot snapshot;
@@ -38,6 +42,8 @@ public final class DatabaseSource implements Source, AutoCloseable {
 
   /** Number of keys that this source has scanned in the history. */
   private long historyKeys;
+
+  private int scanSteps;
 
   private DatabaseSource(
       CachedDatabase database, KeyCounts.View counts, Snapshot snapshot, Meta meta) {
@@ -104,6 +110,11 @@ public final class DatabaseSource implements Source, AutoCloseable {
   @Override
   public long compact() {
     return meta.compact();
+  }
+
+  @Override
+  public RevisionSkips skips() {
+    return meta.skips();
   }
 
   @Override
@@ -223,6 +234,9 @@ public final class DatabaseSource implements Source, AutoCloseable {
   /** The applying thread, which reads without a snapshot, always completes its work. */
   @Override
   public boolean retired() {
+    if (snapshot != null && scanSteps++ % STEPS_PER_CHECK == 0) {
+      Cancellation.check();
+    }
     return snapshot != null && database.retired();
   }
 
@@ -285,23 +299,38 @@ public final class DatabaseSource implements Source, AutoCloseable {
     events.close();
   }
 
-  /** Like {@link dev.kelvin.store.Reader#changes}, for this state. */
+  /**
+   * Like {@link dev.kelvin.store.Reader#changes}, for this state. A visit ends at skipped
+   * revisions, so that a watch among them gets no event from the visit of an earlier one.
+   */
+  public ChangesRead changesUpToSkip(long from, int sub, Predicate<Change> visitor) {
+    long end = skips().endAfter(from);
+    return changes(from, sub, end == 0 ? meta.revision() : end, visitor);
+  }
+
+  /** Visits the changes from a position on, unless it is compacted. */
   public ChangesRead changes(long from, int sub, Predicate<Change> visitor) {
+    return changes(from, sub, meta.revision(), visitor);
+  }
+
+  private ChangesRead changes(long from, int sub, long last, Predicate<Change> visitor) {
     // A copy can lack events of the compacted revision itself: its source had compacted further.
     long compacted = Math.max(0, meta.compact() + (Journals.isCopy(meta.journal()) ? 1 : 0));
-    if (from < compacted) {
-      return new ChangesRead(compacted, from - 1, meta.revision());
-    }
-    return new ChangesRead(compacted, events(from, sub, visitor), meta.revision());
+    long through = from < compacted ? from - 1 : events(from, sub, last, visitor);
+    return new ChangesRead(compacted, skips(), through, meta.revision());
   }
 
   /**
    * Visits events, also compacted ones. Returns the last revision whose events were all visited.
    */
   public long events(long from, int sub, Predicate<Change> visitor) {
+    return events(from, sub, meta.revision(), visitor);
+  }
+
+  private long events(long from, int sub, long last, Predicate<Change> visitor) {
     // A large command is written in parts. Its events can exist before their revision is the
     // current one.
-    try (var bound = new Slice(RowFormat.event(meta.revision() + 1, 0));
+    try (var bound = new Slice(RowFormat.event(last + 1, 0));
         var bounded = new ReadOptions(options).setIterateUpperBound(bound).setFillCache(false);
         var iterator = db.newIterator(database.events(), bounded)) {
       iterator.seek(RowFormat.event(from, sub));
@@ -313,7 +342,7 @@ public final class DatabaseSource implements Source, AutoCloseable {
       }
       RowIterator.check(iterator);
     }
-    return meta.revision();
+    return last;
   }
 
   @Override

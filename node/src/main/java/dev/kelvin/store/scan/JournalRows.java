@@ -169,7 +169,8 @@ public final class JournalRows implements Past {
 
   @Override
   public Outcome events(EventsRequest request) {
-    return request.getByKey() && request.getAfterRevision() < meta.compact()
+    long after = request.getAfterRevision();
+    return meta.skips().contains(after) || (request.getByKey() && after < meta.compact())
         ? new Outcome.Failed(ApiError.COMPACTED)
         : new Outcome.Done(new EventPage(source, this::timeMillis, request).read());
   }

@@ -1,6 +1,7 @@
 package dev.kelvin.store.scan;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.store.model.RevisionSkips;
 import dev.kelvin.store.model.Version;
 import java.util.List;
 
@@ -10,6 +11,8 @@ public interface Source {
 
   /** Returns the revision of the last compaction; -1 before the first. */
   long compact();
+
+  RevisionSkips skips();
 
   /**
    * Returns the version of a key at a revision, or null if the key does not exist then. The
@@ -63,6 +66,8 @@ public interface Source {
   /**
    * Returns whether the source is about to be closed, which waits for those who read it. A long
    * scan should then end with a {@link dev.kelvin.store.model.RangeCursor.GoneException}.
+   *
+   * @throws java.util.concurrent.CancellationException if the client of the scan has gone
    */
   default boolean retired() {
     return false;

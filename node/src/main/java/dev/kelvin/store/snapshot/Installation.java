@@ -156,14 +156,19 @@ public final class Installation {
             .setClusterFormat(old.meta().journal().getClusterFormat())
             .clearHolds()
             .clearMigration()
+            .setCompactsForSpace(old.meta().journal().getCompactsForSpace())
             .setStandby(standby);
     if (!Journals.isOn(journal)) {
       mirror.setFirstRevision(copied.revision());
     }
     // The watches of this cluster must not go on in another history.
     long timelineId = request.getTimelineId();
+    boolean skipped =
+        copied.status().getAncestorsList().contains(timelineId)
+            && copied.skips().contains(old.meta().revision() + 1);
     boolean watched =
-        timelineId != 0
+        !skipped
+            && timelineId != 0
             && timelineId != copied.timelineId()
             && copied.compact() <= old.meta().revision();
     return new Meta(

@@ -11,7 +11,6 @@ import dev.kelvin.store.apply.OpenStore;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Lease;
-import dev.kelvin.store.model.MemberChange;
 import dev.kelvin.store.model.Members;
 import dev.kelvin.store.model.NoSpaceException;
 import dev.kelvin.store.model.Position;
@@ -32,7 +31,6 @@ import dev.kelvin.store.scan.DatabaseSource;
 import dev.kelvin.store.scan.LeaseRows;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 import org.rocksdb.Env;
@@ -43,7 +41,7 @@ import org.rocksdb.RocksDBException;
  *
  * @param file snapshot file of Kelvin or etcd
  * @param bump number of revisions to skip after that of the snapshot, because the old cluster may
- *     have used them since
+ *     have used them since; or {@link RevisionBump#AUTO}
  * @param markCompacted whether every revision up to the new current one counts as compacted, so
  *     that clients that watched the old cluster are told to start again
  */
@@ -60,9 +58,9 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
   /**
    * What a new cluster has taken over.
    *
-   * @param bumped whether the file's own revision lies beyond those of the old cluster
+   * @param revision the one at which it goes on
    */
-  public record Result(SnapshotHeader header, boolean bumped) {}
+  public record Result(SnapshotHeader header, long revision) {}
 
   /**
    * Checks that both options are used together, as in etcd.
@@ -83,27 +81,19 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
    * durable and becomes the live one of the directory. The members of the old cluster are dropped.
    * Each lease starts again with its full time to live.
    *
-   * @param first creates the cluster with its first member
-   * @param rootHash if present, the cluster begins locked, with this password for root
-   * @param clusterFormat 0 for that of the old cluster, or the newest for a file in etcd's format
    * @throws BadSnapshotFileException when the file is damaged or incomplete; the live database is
    *     unchanged
    * @throws NoSpaceException when the disk is full; the live database is unchanged
    */
-  public Result restore(
-      FileStoreDirectory directory,
-      StoreConfig config,
-      MemberChange.Found first,
-      Optional<String> rootHash,
-      int clusterFormat) {
+  public Result restore(FileStoreDirectory directory, StoreConfig config, NewCluster cluster) {
     var path = directory.fresh();
     try {
       var header = extract(file, path, config);
-      boolean bumped = prepare(directory, path, config, first, rootHash, clusterFormat);
+      long revision = prepare(directory, path, config, cluster);
       var old = directory.live();
       directory.adopt(path);
       directory.discard(old);
-      return new Result(header, bumped);
+      return new Result(header, revision);
     } catch (RuntimeException e) {
       directory.discard(path);
       throw e;
@@ -152,14 +142,10 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
     }
   }
 
-  /** Returns whether the file was bumped. */
-  private boolean prepare(
-      FileStoreDirectory directory,
-      String path,
-      StoreConfig config,
-      MemberChange.Found first,
-      Optional<String> rootHash,
-      int clusterFormat) {
+  /** Returns the revision at which the cluster goes on. */
+  private long prepare(
+      FileStoreDirectory directory, String path, StoreConfig config, NewCluster cluster) {
+    var rootHash = cluster.rootHash();
     CachedDatabase database;
     try {
       database = new CachedDatabase(directory.env(), path, config, false);
@@ -172,7 +158,7 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
       database.db().verifyChecksum();
       var meta = Meta.decode(database.get(Meta.ROW));
       var batch = new RowBatch(database.events());
-      var journal = journal(meta, clusterFormat, batch);
+      var journal = journal(meta, cluster, batch);
       try (var rows = DatabaseSource.latest(database, meta)) {
         takeOverLeasesAndTenants(rows, Journals.hasTenants(journal), batch);
       }
@@ -184,7 +170,7 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
       }
       var provenance = ProvenanceRow.decode(database.get(ProvenanceRow.KEY));
       batch.put(ProvenanceRow.KEY, provenance(meta.status(), provenance).toByteArray());
-      var founded = founded(meta, first, meta.users() || rootHash.isPresent(), journal);
+      var founded = skipped(founded(meta, cluster, journal), provenance, cluster);
       batch.put(Meta.ROW, founded.encode());
       database.write(batch);
       database.flush();
@@ -192,7 +178,7 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
         throw new BadSnapshotFileException(
             "the copy of " + file + " did not reach the disk whole; try again");
       }
-      return provenance.getBumped();
+      return founded.revision();
     } catch (RocksDBException e) {
       throw unusable(file, e);
     } catch (StoreException | UnknownFormatException e) {
@@ -247,20 +233,32 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
         .build();
   }
 
-  private Meta founded(Meta meta, MemberChange.Found first, boolean users, JournalState journal) {
-    var bumped = RevisionBump.bumped(meta, bump);
+  private static Meta founded(Meta meta, NewCluster cluster, JournalState journal) {
     return new Meta(
         FOUNDED,
-        bumped.revision(),
-        bumped.compact(),
-        Members.apply(ClusterState.EMPTY, first).cluster(),
+        meta.revision(),
+        meta.compact(),
+        Members.apply(ClusterState.EMPTY, cluster.first()).cluster(),
         meta.indexed(),
-        users,
+        meta.users() || cluster.rootHash().isPresent(),
         journal);
   }
 
-  /** Of the old cluster's journal, only the times and authors of its revisions stay. */
-  private static JournalState journal(Meta meta, int clusterFormat, RowBatch batch) {
+  /** An earlier format is asked for in order to go back to a release that knows no skips. */
+  private Meta skipped(Meta meta, Provenance provenance, NewCluster cluster) {
+    var next =
+        bump == RevisionBump.AUTO
+            ? RevisionBump.skipped(meta, provenance.getHighestRevision(), cluster.nowMillis())
+            : RevisionBump.bumped(meta, bump);
+    boolean downgrade =
+        cluster.clusterFormat() != 0 && cluster.clusterFormat() < Feature.NEWEST_CLUSTER_FORMAT;
+    return downgrade && next.journal().getSkipsCount() > 0
+        ? RevisionBump.compacted(next, next.revision())
+        : next;
+  }
+
+  /** Of the old cluster's journal, only the times, authors and skips of its revisions stay. */
+  private static JournalState journal(Meta meta, NewCluster cluster, RowBatch batch) {
     var old = meta.journal();
     if (Journals.isOn(old)) {
       batch.deleteAll(RowFormat.JOURNAL);
@@ -268,18 +266,19 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
     }
     int inherited =
         meta.cluster().id() == 0 ? Feature.NEWEST_CLUSTER_FORMAT : Journals.clusterFormat(old);
-    int format = clusterFormat == 0 ? inherited : clusterFormat;
+    int format = cluster.clusterFormat() == 0 ? inherited : cluster.clusterFormat();
+    var journal = JournalState.newBuilder().addAllSkips(old.getSkipsList());
     if (Journals.hasAuthors(old) && !Feature.AUTHORS.isIn(format)) {
       batch.deleteAll(RowFormat.AUTHOR);
     }
     if (!Feature.JOURNAL.isIn(format)) {
       batch.deleteAll(RowFormat.TIME);
-      return Journals.NONE;
+      return journal.build();
     }
-    var journal =
-        JournalState.newBuilder()
-            .setClusterFormat(format)
-            .setFirstRevision(old.hasLastMark() ? old.getFirstRevision() : meta.revision());
+    journal
+        .setClusterFormat(format)
+        .setCompactsForSpace(cluster.compactsForSpace())
+        .setFirstRevision(old.hasLastMark() ? old.getFirstRevision() : meta.revision());
     journal
         .getLastMarkBuilder()
         .getPositionBuilder()

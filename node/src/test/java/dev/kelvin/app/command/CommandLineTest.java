@@ -13,6 +13,7 @@ import dev.kelvin.commandline.Version;
 import dev.kelvin.login.JwtSettings;
 import dev.kelvin.login.LoginSettings;
 import dev.kelvin.store.snapshot.Restoration;
+import dev.kelvin.store.snapshot.RevisionBump;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -347,7 +348,7 @@ class CommandLineTest {
   void aClusterIsFoundedFromASnapshotWithRevisionsSkippedOrNot() {
     assertTrue(server("--bootstrap").restoration().isEmpty());
     var plain = server("--bootstrap", "--from-snapshot=/backup/s.db").restoration().orElseThrow();
-    assertEquals(new Restoration(Path.of("/backup/s.db"), 0, false), plain);
+    assertEquals(new Restoration(Path.of("/backup/s.db"), RevisionBump.AUTO, false), plain);
     var bumped =
         server(
             "--bootstrap",

@@ -42,7 +42,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -63,7 +62,7 @@ class EtcdSnapshotsTest {
     var directory = FileStoreDirectory.open(Files.createTempDirectory(dir, "store"));
     var first = new Member(1, "n1", List.of(), List.of(), false, 1, 1);
     new Restoration(file, 0, false)
-        .restore(directory, CONFIG, new MemberChange.Found(7, first), Optional.empty(), 1);
+        .restore(directory, CONFIG, new NewCluster(new MemberChange.Found(7, first), 1));
     return Store.open(directory, CONFIG);
   }
 

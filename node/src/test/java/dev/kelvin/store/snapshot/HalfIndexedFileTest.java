@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,7 +84,7 @@ class HalfIndexedFileTest {
     var founded = FileStoreDirectory.open(directory.resolve("founded"));
     var result =
         new Restoration(file(published, forEtcd), 100, true)
-            .restore(founded, CONFIG, new MemberChange.Found(9, MEMBER), Optional.empty(), 0);
+            .restore(founded, CONFIG, new NewCluster(new MemberChange.Found(9, MEMBER), 0));
 
     assertEquals(KEYS, result.header().keys());
     try (var store = Store.open(founded, CONFIG)) {

@@ -36,7 +36,6 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -215,7 +214,7 @@ class SnapshotFileTest {
       file = file("s.db", snapshot(store));
     }
     var directory = FileStoreDirectory.open(dir.resolve("new"));
-    new Restoration(file, 0, false).restore(directory, CONFIG, FIRST, Optional.empty(), 1);
+    new Restoration(file, 0, false).restore(directory, CONFIG, new NewCluster(FIRST, 1));
     try (var store = Store.open(directory, CONFIG)) {
       assertEquals(2, left("new").size(), left("new").toString());
       assertEquals(Restoration.FOUNDED, store.applied());
@@ -244,7 +243,7 @@ class SnapshotFileTest {
       file = file("s.db", snapshot(store));
     }
     var directory = FileStoreDirectory.open(dir.resolve("new"));
-    new Restoration(file, 1_000_000, true).restore(directory, CONFIG, FIRST, Optional.empty(), 1);
+    new Restoration(file, 1_000_000, true).restore(directory, CONFIG, new NewCluster(FIRST, 1));
     try (var store = Store.open(directory, CONFIG)) {
       long now = revision + 1_000_000;
       assertEquals(now, store.revision());
@@ -282,7 +281,7 @@ class SnapshotFileTest {
     var directory = FileStoreDirectory.open(dir.resolve("new"));
     assertThrows(
         BadSnapshotFileException.class,
-        () -> damaged.restore(directory, CONFIG, FIRST, Optional.empty(), 1));
+        () -> damaged.restore(directory, CONFIG, new NewCluster(FIRST, 1)));
     assertEquals(Set.of("live", "1"), left("new"));
     try (var store = Store.open(directory, CONFIG)) {
       assertEquals(Position.START, store.applied());

@@ -181,16 +181,17 @@ public final class Actor {
       return Snapshot.newBuilder().setPath(Names.RESTORED_PATH).build();
     }
     var from = Effective.of(cluster).fromSnapshot().orElseThrow();
-    return Snapshot.newBuilder()
-        .setPath(Names.SNAPSHOT_PATH + "/" + from.path())
-        .setBumpRevision(from.bumpRevision() == null ? 0 : from.bumpRevision())
-        .setMarkCompacted(Boolean.TRUE.equals(from.markCompacted()))
-        .build();
+    var snapshot =
+        Snapshot.newBuilder()
+            .setPath(Names.SNAPSHOT_PATH + "/" + from.path())
+            .setMarkCompacted(Boolean.TRUE.equals(from.markCompacted()));
+    Optional.ofNullable(from.bumpRevision()).ifPresent(snapshot::setBumpRevision);
+    return snapshot.build();
   }
 
-  private static long bump(KvCluster cluster) {
-    var recovery = Effective.of(cluster).spec().recovery();
-    return recovery == null || recovery.bumpRevision() == null ? 0 : recovery.bumpRevision();
+  private static Optional<Long> bump(KvCluster cluster) {
+    return Optional.ofNullable(Effective.of(cluster).spec().recovery())
+        .map(recovery -> recovery.bumpRevision());
   }
 
   /** Returns an empty one only if the spec asks for no users. */

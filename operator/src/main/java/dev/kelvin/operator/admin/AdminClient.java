@@ -1,6 +1,8 @@
 package dev.kelvin.operator.admin;
 
 import com.google.common.util.concurrent.ListenableFuture;
+import dev.kelvin.format.Feature;
+import dev.kelvin.format.RevisionClock;
 import dev.kelvin.proto.care.BootstrapRequest;
 import dev.kelvin.proto.care.CareGrpc;
 import dev.kelvin.proto.care.CareGrpc.CareBlockingStub;
@@ -123,7 +125,26 @@ public final class AdminClient implements AutoCloseable {
             .setIncarnation(incarnation)
             .setRootPassword(rootPassword);
     from.ifPresent(request::setSnapshot);
-    call(node, stub -> stub.bootstrap(request.build()));
+    call(
+        node,
+        stub -> {
+          if (from.isPresent() && !from.get().hasBumpRevision()) {
+            defaultBump(stub.status(StatusRequest.getDefaultInstance()))
+                .ifPresent(
+                    bump ->
+                        request.getSnapshotBuilder().setBumpRevision(bump).setMarkCompacted(true));
+          }
+          return stub.bootstrap(request.build());
+        });
+  }
+
+  /**
+   * A member that {@code spec.version} keeps at an earlier release skips only what it is told to.
+   */
+  private static Optional<Long> defaultBump(StatusResponse node) {
+    return node.getFormat() < Feature.SKIPPED_REVISIONS.commandVersion()
+        ? Optional.of(RevisionClock.nextRevision(0, System.currentTimeMillis()))
+        : Optional.empty();
   }
 
   /**
@@ -225,26 +246,27 @@ public final class AdminClient implements AutoCloseable {
   /**
    * Makes a survivor the only voter of a cluster with a new ID.
    *
-   * @param bump number of revisions to skip
+   * @param bump number of revisions to skip; empty for all that the others can have used
    */
-  public void recover(AdminAddress node, long member, long cluster, long newCluster, long bump)
+  public void recover(
+      AdminAddress node, long member, long cluster, long newCluster, Optional<Long> bump)
       throws AdminException {
     call(
         node,
         stub -> {
-          if (bump > 0
-              && bump > stub.status(StatusRequest.getDefaultInstance()).getMaxRecoveryBump()) {
+          var status = stub.status(StatusRequest.getDefaultInstance());
+          if (bump.orElse(0L) > status.getMaxRecoveryBump()) {
             throw Status.FAILED_PRECONDITION
                 .withDescription("this version cannot skip revisions; remove bumpRevision")
                 .asRuntimeException();
           }
-          return stub.recover(
+          var request =
               RecoverRequest.newBuilder()
                   .setMemberId(member)
                   .setClusterId(cluster)
-                  .setNewClusterId(newCluster)
-                  .setBumpRevision(bump)
-                  .build());
+                  .setNewClusterId(newCluster);
+          bump.or(() -> defaultBump(status)).ifPresent(request::setBumpRevision);
+          return stub.recover(request.build());
         });
   }
 

@@ -22,9 +22,6 @@ public final class BackupTasks {
   /** Kubernetes copies this file into the status of the pod. */
   static final String RESULT = "/dev/termination-log";
 
-  /** More than the old cluster can have written after its last backup. */
-  private static final long SKIPPED_REVISIONS = 1_000_000_000;
-
   /** The longest time that the command line gives a connection attempt. */
   private static final int ATTEMPT_SECONDS = 5;
 
@@ -117,7 +114,6 @@ public final class BackupTasks {
         .option("timeline", from.timeline())
         .option("optional", from.mayStartEmpty() ? true : null)
         .file(IDENTITY, from.identitySecretName(), IDENTITY)
-        .option("bump-revision", SKIPPED_REVISIONS)
         .emptyDirectory(Names.SNAPSHOT, Names.SNAPSHOT_PATH)
         .option("output", Names.RESTORED_PATH)
         .option("result-file", RESULT);

@@ -139,7 +139,7 @@ public record Children(String repository, String version, String namespace) {
       parts.put("backup", effective.fromBackup().get());
       parts.put("taskResources", spec.taskResources());
     }
-    parts.put("resources", spec.resources());
+    parts.put("resources", MemberResources.of(effective));
     parts.put("node", spec.node());
     parts.put("pod", spec.pod());
     parts.put("inheritedMetadata", spec.inheritedMetadata());

@@ -44,16 +44,24 @@ public final class Effective {
 
   private final KvClusterSpec spec;
 
-  private Effective(KvClusterSpec spec) {
+  private final boolean defaultResources;
+
+  private Effective(KvClusterSpec spec, boolean defaultResources) {
     this.spec = spec;
+    this.defaultResources = defaultResources;
   }
 
   public static Effective of(KvCluster cluster) {
-    return new Effective(Objects.requireNonNullElse(cluster.getSpec(), EMPTY));
+    return new Effective(
+        Objects.requireNonNullElse(cluster.getSpec(), EMPTY), cluster.defaultResources());
   }
 
   public KvClusterSpec spec() {
     return spec;
+  }
+
+  boolean hasDefaultResources() {
+    return defaultResources;
   }
 
   public int replicas() {

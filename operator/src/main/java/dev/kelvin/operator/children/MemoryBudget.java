@@ -36,7 +36,7 @@ record MemoryBudget(long heap, long memtable, long cache) {
    * size is meant for disks.
    */
   static Optional<MemoryBudget> of(Effective effective) {
-    var resources = effective.spec().resources();
+    var resources = MemberResources.of(effective);
     if (resources == null || resources.getLimits() == null) {
       return Optional.empty();
     }

@@ -94,6 +94,7 @@ final class Workload {
                 podMeta(effective)
                     .addToLabels(names.labels())
                     .addToAnnotations(PodTls.annotations(shape.tls()))
+                    .addToAnnotations(MemberResources.annotations(effective))
                     .build())
             .withSpec(pod(names, effective, shape, image))
             .endTemplate();
@@ -267,7 +268,7 @@ final class Workload {
             "--advertise-peer=" + url(names, shape.tls(), Names.PEER_PORT))
         .withEnv(environment(names, effective, shape.tls()))
         .withPorts(ports(effective))
-        .withResources(effective.spec().resources())
+        .withResources(MemberResources.of(effective))
         .withStartupProbe(probe("/livez", 1, 600))
         .withLivenessProbe(probe("/livez", 10, 6))
         .withReadinessProbe(probe("/readyz", 2, 2))

@@ -51,12 +51,12 @@ public record Bootstrap(
           @Size(min = 1, max = 1024)
           String path,
       @JsonPropertyDescription(
-              "Number of revisions to skip after the revision of the snapshot. Skip at least as many as the old cluster can have used since then. Otherwise clients can confuse old revisions with new ones. Needs markCompacted.")
+              "Number of revisions to skip after the revision of the snapshot. By default, the new cluster skips all that the old one can have used, and keeps the history. 0 skips none. Other numbers need markCompacted.")
           @Min(0)
           @Max(MAX_BUMP)
           Long bumpRevision,
       @JsonPropertyDescription(
-              "Marks all revisions up to the new one as compacted. Watches and informers of the old cluster are then told to start again. Needs bumpRevision.")
+              "Marks all revisions up to the new one as compacted. Needs bumpRevision.")
           Boolean markCompacted) {
     /** The node has the same limit. */
     static final long MAX_BUMP = 1L << 48;

@@ -134,6 +134,8 @@ public class KvCluster extends CustomResource<KvClusterSpec, KvClusterStatus>
 
   @JsonIgnore private String unreadable = "";
 
+  @JsonIgnore private boolean defaultResources;
+
   /**
    * Why the spec cannot be read; empty if it can. The API server may contain a spec that was stored
    * before the schema refused it. Such a spec must not prevent anybody from reading a list of
@@ -141,6 +143,15 @@ public class KvCluster extends CustomResource<KvClusterSpec, KvClusterStatus>
    */
   public String unreadable() {
     return unreadable;
+  }
+
+  /** Whether the members get default resources. Not stored: each observation finds it out. */
+  public boolean defaultResources() {
+    return defaultResources;
+  }
+
+  public void defaultResources(boolean defaulted) {
+    defaultResources = defaulted;
   }
 
   @Override

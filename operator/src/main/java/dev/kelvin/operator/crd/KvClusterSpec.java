@@ -85,7 +85,7 @@ public record KvClusterSpec(
         @Default("{}")
         Storage storage,
     @JsonPropertyDescription(
-            "CPU and memory of each member, as in a container's resources (kubectl explain pod.spec.containers.resources). The operator divides the memory limit between the JVM and the store.")
+            "CPU and memory of each member, as in a container's resources (kubectl explain pod.spec.containers.resources). The operator divides the memory limit between the JVM and the store. Default: requests of 200m and 512Mi, and a limit of 1Gi, each unless you name that resource. A cluster from before 0.6.0 gets no defaults.")
         ResourceRequirements resources,
     @JsonPropertyDescription(
             "Settings of the members. Sizes also take the units of Kubernetes, such as 8Gi. A change causes a rolling update.")

@@ -36,10 +36,10 @@ public record NodeSettings(
         @Max(1_000_000)
         Integer maxTxnOps,
     @JsonPropertyDescription(
-            "What automatic compaction keeps: a time (periodic, the default) or a number of revisions (revision).")
+            "What automatic compaction keeps: a time (periodic), a number of revisions (revision), or what fits beside the live data (space). Default: periodic with a retention. Without one, it is space for a cluster that was bootstrapped by 0.6.0 or later.")
         CompactionMode autoCompactionMode,
     @JsonPropertyDescription(
-            "History that automatic compaction keeps: a time such as 30m, 1h or 1d, a number of hours, or a number of revisions. 0, the default, keeps everything.")
+            "History that automatic compaction keeps: a time such as 30m, 1h or 1d, a number of hours, or a number of revisions. 0 keeps everything.")
         @Size(max = 16)
         @Pattern(RETENTION)
         String autoCompactionRetention,
@@ -120,7 +120,8 @@ public record NodeSettings(
   /** The names are the values of the node's option. */
   public enum CompactionMode {
     periodic,
-    revision
+    revision,
+    space
   }
 
   /** The names are the values of the node's option. */

@@ -23,7 +23,7 @@ public record Recovery(
         @Pattern("^.+-[0-9]+$")
         String survivor,
     @JsonPropertyDescription(
-            "Number of revisions to skip. Skip more than the lost members can have used without the survivor. All revisions up to the new one count as compacted, so watches and informers are told to start again. Without this, they can miss events.")
+            "Number of revisions to skip. By default, the cluster skips all that the lost members can have used, and keeps the history. A number marks all revisions up to the new one as compacted. 0 skips none.")
         @Min(0)
         @Max(Bootstrap.FromSnapshot.MAX_BUMP)
         Long bumpRevision) {}

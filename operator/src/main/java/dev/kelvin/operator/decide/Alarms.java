@@ -56,8 +56,8 @@ public final class Alarms {
       troubles.add(
           new Trouble(
               DISK,
-              "short of disk space: %s; a leader without space refuses writes that add data: delete keys and compact, or raise storage.size"
-                  .formatted(names(small))));
+              "short of disk space: %s; a leader without space refuses writes that add data: %s"
+                  .formatted(names(small), Risks.spaceRemedy(view))));
     }
     var types = standing(view);
     var noSpace = types.remove("NOSPACE");
@@ -72,7 +72,7 @@ public final class Alarms {
       troubles.add(
           new Trouble(
               NOSPACE,
-              "alarm NOSPACE of %s: writes that add data are refused; delete keys and compact, or raise node.quotaBackendBytes, then disarm it (etcdctl alarm disarm)"
+              "alarm NOSPACE of %s: writes that add data are refused; delete keys and compact (kelvin compact now), or raise node.quotaBackendBytes, then disarm it (etcdctl alarm disarm)"
                   .formatted(names(noSpace))));
     }
     if (corrupt != null) {

@@ -3,6 +3,7 @@ package dev.kelvin.operator.decide;
 import dev.kelvin.operator.decide.Alarms.Trouble;
 import dev.kelvin.operator.facts.NodeStatus;
 import java.util.ArrayList;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -21,18 +22,7 @@ final class Risks {
               "SharedIssuer",
               "a ClusterIssuer gives every namespace certificates, also those of root and of a node, unless a policy forbids it: use an Issuer with a CA of its own"));
     }
-    var filling =
-        view.facts().pods().stream()
-            .filter(pod -> pod.node().filter(NodeStatus::fillsUp).isPresent())
-            .map(pod -> view.pod(pod.ordinal()))
-            .toList();
-    if (!filling.isEmpty()) {
-      risks.add(
-          new Trouble(
-              "DiskFillsUp",
-              "the store of %s cannot grow by half before writes are refused: set node.autoCompactionRetention, because all old values stay without compaction, or raise storage.size"
-                  .formatted(String.join(", ", filling))));
-    }
+    fillingUp(view).ifPresent(risks::add);
     SizeLimit.risk(view).ifPresent(risks::add);
     BackingUp.leftover(view).ifPresent(risks::add);
     BackingUp.gap(view).ifPresent(risks::add);
@@ -49,5 +39,36 @@ final class Risks {
             true,
             risks.getLast().reason(),
             risks.stream().map(Trouble::message).collect(Collectors.joining("; ")));
+  }
+
+  private static Optional<Trouble> fillingUp(View view) {
+    var filling =
+        view.facts().pods().stream()
+            .filter(pod -> pod.node().filter(NodeStatus::fillsUp).isPresent())
+            .toList();
+    if (filling.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Trouble(
+            "DiskFillsUp",
+            "the store of %s cannot grow by half before writes are refused: %s"
+                .formatted(
+                    filling.stream()
+                        .map(pod -> view.pod(pod.ordinal()))
+                        .collect(Collectors.joining(", ")),
+                    spaceRemedy(view))));
+  }
+
+  /** What frees space at once. A new retention would not: it waits for its period. */
+  static String spaceRemedy(View view) {
+    boolean givesWay =
+        view.facts().pods().stream()
+            .flatMap(pod -> pod.node().stream())
+            .anyMatch(node -> node.disk().compactsForSpace());
+    return givesWay
+        ? "delete keys, or raise storage.size"
+        : "discard the history (kubectl kelvin ctl %s -- compact now), delete keys before that, or raise storage.size; with node.autoCompactionMode: space and no retention, old history makes room by itself"
+            .formatted(view.wanted().name());
   }
 }

@@ -24,7 +24,8 @@ import java.util.Optional;
  * @param format newest format of log entries that the node can read
  * @param certificates digest of the certificates that the node uses; empty without TLS
  * @param members members as of the last entry that the node applied
- * @param fillsUp whether the store cannot grow by half before the disk is short of space
+ * @param fillsUp whether the store, without the history that would give way, cannot grow by half
+ *     before the disk is short of space
  */
 public record NodeStatus(
     State state,
@@ -68,8 +69,9 @@ public record NodeStatus(
    * @param neededBytes the least size at which it takes writes; 0 if it does not count its files
    * @param fileSystemBytes the size of its file system; 0 in versions that take no limit
    */
-  public record Disk(long sizeBytes, long neededBytes, long fileSystemBytes) {
-    public static final Disk UNKNOWN = new Disk(0, 0, 0);
+  public record Disk(
+      long sizeBytes, long neededBytes, long fileSystemBytes, boolean compactsForSpace) {
+    public static final Disk UNKNOWN = new Disk(0, 0, 0, false);
   }
 
   /** The states in {@code care.proto}. */

@@ -57,7 +57,8 @@ public final class Nodes {
         status.getCertificates(),
         status.getMembersList().stream().map(m -> member(names, m)).toList(),
         status.getDiskSize() > 0
-            && status.getDiskFree() - status.getDiskReserveBytes() < status.getStoreSize() / 2,
+            && status.getDiskFree() - status.getDiskReserveBytes() + status.getReclaimableBytes()
+                < (status.getStoreSize() - status.getReclaimableBytes()) / 2,
         disk(status),
         Math.max(1, status.getClusterFormat()),
         migration(status),
@@ -70,7 +71,8 @@ public final class Nodes {
     return new NodeStatus.Disk(
         status.getDiskSize(),
         files == 0 ? 0 : files + status.getDiskReserveBytes() * 9 / 8,
-        status.getFileSystemBytes());
+        status.getFileSystemBytes(),
+        status.getCompactsForSpace());
   }
 
   private static Migration.Progress migration(StatusResponse status) {

@@ -221,7 +221,7 @@ public record Observation(
         effective.leaderService().enabled(),
         effective
             .fromSnapshot()
-            .map(from -> Boolean.TRUE.equals(from.markCompacted()))
+            .map(from -> from.bumpRevision() == null || from.bumpRevision() > 0)
             .or(() -> effective.fromBackup().map(_ -> true))
             .map(bumped -> new Wanted.FromSnapshot(children.digest(cluster, image, true), bumped)),
         Optional.ofNullable(effective.spec().recovery())

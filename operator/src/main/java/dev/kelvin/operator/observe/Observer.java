@@ -5,6 +5,7 @@ import dev.kelvin.operator.admin.AdminClient;
 import dev.kelvin.operator.children.Children;
 import dev.kelvin.operator.children.Effective;
 import dev.kelvin.operator.children.Extension;
+import dev.kelvin.operator.children.MemberResources;
 import dev.kelvin.operator.children.Names;
 import dev.kelvin.operator.children.PodTls;
 import dev.kelvin.operator.crd.KvCluster;
@@ -109,6 +110,7 @@ public final class Observer {
     // The StatefulSet of a deleted KvCluster with the same name tells nothing about this one.
     var own = set != null && Children.isOf(cluster, set) ? set : null;
     var pods = client.pods().inNamespace(namespace).withLabels(names.selector()).list().getItems();
+    cluster.defaultResources(MemberResources.areDefaulted(cluster, own, pods));
     var claims = claims(names, pods, Observation.sizeBeforeHibernation(own));
     var uncreated = uncreated(set, pods, memory);
     var secrets = secrets(cluster, set, pods, memory);

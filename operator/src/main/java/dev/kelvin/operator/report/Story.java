@@ -152,8 +152,8 @@ public record Story(String reason, String message, boolean warning) {
         : warning(
             "Founded",
             message
-                + ", at its revision: clients that saw later ones may wait for events in vain; with"
-                + " bumpRevision and markCompacted they are told to begin anew",
+                + ", at its revision: clients that saw later ones may wait for events in vain; without"
+                + " bumpRevision: 0 they are told to begin anew",
             pod,
             cluster);
   }

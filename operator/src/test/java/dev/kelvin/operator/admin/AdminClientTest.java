@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
+import dev.kelvin.format.RevisionClock;
 import dev.kelvin.operator.certificates.OwnAuthority;
 import dev.kelvin.operator.children.Names;
 import dev.kelvin.proto.care.BootstrapRequest;
@@ -16,6 +17,7 @@ import dev.kelvin.proto.care.RecoverRequest;
 import dev.kelvin.proto.care.RemoveRequest;
 import dev.kelvin.proto.care.Routing;
 import dev.kelvin.proto.care.SetAsideRequest;
+import dev.kelvin.proto.care.Snapshot;
 import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.care.StatusResponse;
 import dev.kelvin.proto.care.TransferRequest;
@@ -178,7 +180,7 @@ class AdminClientTest {
     client.promote(address, 7, 12);
     client.transfer(address, 7, 13);
     client.setAside(address, 14);
-    client.recover(address, 15, 7, 8, 0);
+    client.recover(address, 15, 7, 8, Optional.of(0L));
     assertEquals(
         List.of(
             BootstrapRequest.newBuilder().setClusterId(-7).setIncarnation(1000).build(),
@@ -196,7 +198,13 @@ class AdminClientTest {
                 .setRouting(Routing.newBuilder().setClusterId(7))
                 .build(),
             SetAsideRequest.newBuilder().setMemberId(14).build(),
-            RecoverRequest.newBuilder().setMemberId(15).setClusterId(7).setNewClusterId(8).build()),
+            StatusRequest.getDefaultInstance(),
+            RecoverRequest.newBuilder()
+                .setMemberId(15)
+                .setClusterId(7)
+                .setNewClusterId(8)
+                .setBumpRevision(0)
+                .build()),
         node.asked);
   }
 
@@ -210,9 +218,21 @@ class AdminClientTest {
 
   @Test
   void aNodeThatWouldIgnoreTheBumpIsNotRecovered() {
-    var refused = assertThrows(AdminException.class, () -> client.recover(address, 15, 7, 8, 1));
+    var refused =
+        assertThrows(
+            AdminException.class, () -> client.recover(address, 15, 7, 8, Optional.of(1L)));
     assertTrue(refused.getMessage().contains("remove bumpRevision"), refused::toString);
     assertEquals(List.of(StatusRequest.getDefaultInstance()), node.asked);
+  }
+
+  @Test
+  void aNodeOfAnEarlierReleaseIsToldToSkipRevisions() throws Exception {
+    client.bootstrap(address, 7, 1000, Optional.of(Snapshot.getDefaultInstance()), "");
+    client.recover(address, 15, 7, 8, Optional.empty());
+
+    var snapshot = ((BootstrapRequest) node.asked.get(1)).getSnapshot();
+    assertTrue(snapshot.getBumpRevision() >= RevisionClock.MIN_SKIP && snapshot.getMarkCompacted());
+    assertTrue(((RecoverRequest) node.asked.get(3)).getBumpRevision() >= RevisionClock.MIN_SKIP);
   }
 
   @Test

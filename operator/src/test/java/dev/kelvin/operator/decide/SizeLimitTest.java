@@ -15,7 +15,10 @@ class SizeLimitTest {
 
   private void nodesHave(long sizeBytes, long neededBytes) {
     given.wantedBytes = 256 * MIB;
-    given.pods.values().forEach(pod -> pod.disk = new Disk(sizeBytes, neededBytes, SHARED_BYTES));
+    given
+        .pods
+        .values()
+        .forEach(pod -> pod.disk = new Disk(sizeBytes, neededBytes, SHARED_BYTES, false));
   }
 
   private String risk() {
@@ -25,7 +28,7 @@ class SizeLimitTest {
   @Test
   void aClusterBeyondItsSizeGetsNoLimitAndIsAtRiskUntilTheSizeIsRaised() {
     nodesHave(SHARED_BYTES, 200 * MIB);
-    given.pod(2).disk = new Disk(SHARED_BYTES, 300 * MIB, SHARED_BYTES);
+    given.pod(2).disk = new Disk(SHARED_BYTES, 300 * MIB, SHARED_BYTES, false);
     assertFalse(SizeLimit.fits(given.facts()));
     assertEquals("SizeExceeded", risk());
     assertTrue(given.condition(Condition.Type.AT_RISK).message().contains("to 1024Mi"));
@@ -38,7 +41,7 @@ class SizeLimitTest {
   @Test
   void membersThatCannotTellTheirNeedKeepTheLimitAway() {
     nodesHave(SHARED_BYTES, 100 * MIB);
-    given.pod(0).disk = new Disk(SHARED_BYTES, 0, 0);
+    given.pod(0).disk = new Disk(SHARED_BYTES, 0, 0, false);
     assertFalse(SizeLimit.fits(given.facts()), "an earlier version");
     nodesHave(SHARED_BYTES, 100 * MIB);
     given.pod(0).down();
