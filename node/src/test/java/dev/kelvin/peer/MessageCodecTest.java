@@ -163,6 +163,6 @@ class MessageCodecTest {
         assertThrows(
             MalformedMessageException.class,
             () -> MessageCodec.decode(ByteString.fromHex("090102")));
-    assertEquals("peer message format 9, this build reads up to 3", e.getMessage());
+    assertEquals("peer message format 9, this build reads up to 4", e.getMessage());
   }
 }

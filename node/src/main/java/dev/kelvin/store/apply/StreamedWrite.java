@@ -37,7 +37,11 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
   /** Whether these are all deletions, in key order. */
   private boolean deletesInOrder = true;
 
-  private boolean indexedAsRange;
+  private boolean deletedRange;
+
+  /** Whether the keys of the lease that the command has ended are neighbours; null without one. */
+  private Boolean leaseOfNeighbours;
+
 
   private ByteString firstKey;
   private ByteString lastKey;
@@ -118,7 +122,7 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
   @Override
   void leaseKeys(long lease, BiConsumer<ByteString, Version> visitor) {
     // A command that ends a lease does nothing else, so all keys of the lease are unchanged.
-    new LeaseRows(before).versions(lease, visitor);
+    leaseOfNeighbours = new LeaseRows(before).versions(lease, visitor);
   }
 
   @Override
@@ -149,6 +153,9 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
    * versions had the same lease, the function needs no lookups.
    */
   ToLongFunction<RowFormat.Event> previousLeases() {
+ if (deletedRange) {
+ return _ -> 0;
+ }
     return previousLeasesDiffer
         ? new LeaseRows(after)::previousLease
         : event -> event.previousMod() == 0 ? 0 : previousLease;
@@ -156,23 +163,25 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
 
   /**
    * Adds the changes of the rows of newest versions and of leases' keys to a batch, if two records
-   * can hold them. This is so if the command has only deleted neighbouring keys with the same lease
-   * or with none.
+   * can hold them. This is so if the command has only deleted neighbouring keys with the same lease or with none. The end of a lease always removes the rows of its keys so.
    *
-   * @return false if it has added nothing
+   * @return false if the rows of newest versions are still to be changed
    */
   boolean indexAsRange(RowBatch batch) {
     // A single key can have a lease of its own, which would have to end.
-    if (changes < 2 || !deletesInOrder || previousLeasesDiffer || !changedNeighbours()) {
+    if (changes < 2 || !deletesInOrder || previousLeasesDiffer) {
       return false;
     }
-    batch.delete(RowFormat.now(firstKey), RowFormat.now(lastKey));
-    if (previousLease != 0) {
+    boolean neighbours = leaseOfNeighbours == null ? changedNeighbours() : leaseOfNeighbours;
+    if (neighbours) {
+      batch.delete(RowFormat.now(firstKey), RowFormat.now(lastKey));
+    }
+    deletedRange = neighbours || leaseOfNeighbours != null;
+    if (deletedRange && previousLease != 0) {
       batch.delete(
           RowFormat.attached(previousLease, firstKey), RowFormat.attached(previousLease, lastKey));
     }
-    indexedAsRange = true;
-    return true;
+    return neighbours;
   }
 
   /** Returns whether no other key lies among the deleted ones. */
@@ -196,7 +205,7 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
     database.versions().clear();
     database.counts().forget();
     database.gaps().forget(revision());
-    if (indexedAsRange) {
+    if (deletedRange) {
       // Every scan would pass the deleted rows that are still in the memtable, without noticing it.
       database.requestFlush();
     }

@@ -1,5 +1,6 @@
 package dev.kelvin.store.scan;
 
+import java.util.concurrent.atomic.AtomicLong;
 import com.google.protobuf.ByteString;
 import dev.kelvin.auth.KeyRanges;
 import dev.kelvin.store.model.Change;
@@ -163,8 +164,11 @@ public final class LeaseRows {
   /**
    * Reads the keys of a lease and their newest versions, in order. The version is null if the key
    * does not exist.
+   *
+   * @return whether no other key lies among them
    */
-  public void versions(long id, BiConsumer<ByteString, Version> visitor) {
+ public boolean versions(long id, BiConsumer<ByteString, Version> visitor) {
+ var seeks = new AtomicLong();
     try (var newest = source.db().newIterator(source.options())) {
       keys(
           id,
@@ -174,14 +178,17 @@ public final class LeaseRows {
               newest.next();
             }
             // Most keys of a lease are neighbours, and a seek takes twenty times as long as a step.
-            if (!newest.isValid() || !Arrays.equals(newest.key(), row)) {
-              newest.seek(row);
-            }
             boolean found = newest.isValid() && Arrays.equals(newest.key(), row);
+ if (!found) {
+ seeks.incrementAndGet();
+ newest.seek(row);
+ found = newest.isValid() && Arrays.equals(newest.key(), row);
+ }
             visitor.accept(key, found ? RowFormat.nowVersion(newest.value()) : null);
           });
       RowIterator.check(newest);
     }
+ return seeks.get() <= 1;
   }
 
   /** Lease of the version that an event replaced; 0 for none. */

@@ -480,7 +480,7 @@ class CommandLineTest {
         "--max-request-bytes=32MiB | --max-request-bytes: must be from 1KiB to 15MiB, got"
             + " \"32MiB\"",
         "--max-txn-ops=0 | --max-txn-ops: must be a number from 1 to 1000000, got \"0\"",
-        "--auto-compaction-mode=age | --auto-compaction-mode: must be periodic or revision, got"
+        "--auto-compaction-mode=age | --auto-compaction-mode: must be periodic, revision or space, got"
             + " \"age\"",
         "--auto-compaction-retention=1w | --auto-compaction-retention: must be a duration like"
             + " 30m, 1h or 7d, or hours, got \"1w\"",
@@ -497,7 +497,7 @@ class CommandLineTest {
         "--advertise-client=http://a | --advertise-client: must be HOST:PORT, got \"http://a\"",
         "--listen-peer=0.0.0.0:2380 | --advertise-peer: is needed, because nobody can connect to"
             + " 0.0.0.0:2380 of --listen-peer",
-        "--bump-revision=-1 | --bump-revision: must be a number from 0 to 281474976710656, got"
+        "--bump-revision=-1 | --bump-revision: must be a number from 0 to 281474976710656, or auto, got"
             + " \"-1\"",
         "--cert-file=c | --cert-file: needs --key-file",
         "--key-file=k | --key-file: needs --cert-file",
