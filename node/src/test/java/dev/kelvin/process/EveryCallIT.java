@@ -1,13 +1,13 @@
 package dev.kelvin.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import dev.kelvin.api.rest.GatewayMethods;
 import dev.kelvin.checker.process.FreePorts;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.proto.etcdserverpb.LeaseGrantRequest;
@@ -108,7 +108,6 @@ class EveryCallIT {
 
   private static final Pattern REFUSAL =
       Pattern.compile("user name is empty|permission denied|PERMISSION_DENIED|^40[13] ");
-  private static final Path SOURCES = Path.of("src/main/java/dev/kelvin/api");
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private static final int CACHE_PORT = FreePorts.take();
@@ -288,16 +287,12 @@ class EveryCallIT {
   @Test
   void theJsonGateway() throws Exception {
     var methods = methods();
-    var source = SOURCES.resolve("rest/GatewayMethods.java");
-    var routes = find("case \"([^\"]+)\"[^>]*>\\s*(\\w+)Grpc.get(\\w+)Method", source);
-    assertEquals(find("case \"", source).size(), routes.size());
-    assertFalse(routes.isEmpty());
-    for (var route : routes) {
-      var name = route.group(2) + "/" + route.group(3);
+    for (var route : GatewayMethods.BY_PATH.entrySet()) {
+      var name = route.getValue().getFullMethodName().replaceFirst(".*\\.", "");
       checkHttp(
           CLIENT_PORT.get(name),
           "post",
-          "/v3/" + route.group(1),
+          "/v3/" + route.getKey(),
           JsonFormat.printer().print(request(methods.get(name))));
     }
   }

@@ -1,5 +1,6 @@
 package dev.kelvin.api.rest;
 
+import com.google.gson.JsonPrimitive;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
@@ -14,6 +15,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -99,6 +101,8 @@ final class GatewayJson {
       var field = field(to.getDescriptorForType(), in.nextName());
       if (field == null || in.peek() == JsonToken.NULL) {
         in.skipValue();
+      } else if (field.isMapField()) {
+        mergeMap(in, field, to);
       } else if (field.isRepeated()) {
         in.beginArray();
         while (in.hasNext()) {
@@ -114,6 +118,20 @@ final class GatewayJson {
           to.setField(field, value);
         }
       }
+    }
+    in.endObject();
+  }
+
+  private static void mergeMap(JsonReader in, FieldDescriptor field, Message.Builder to)
+      throws IOException {
+    var keyField = field.getMessageType().findFieldByName("key");
+    var valueField = field.getMessageType().findFieldByName("value");
+    in.beginObject();
+    while (in.hasNext()) {
+      var entry = to.newBuilderForField(field);
+      var name = new JsonReader(new StringReader(new JsonPrimitive(in.nextName()).toString()));
+      entry.setField(keyField, value(name, keyField, entry));
+      to.addRepeatedField(field, entry.setField(valueField, value(in, valueField, entry)).build());
     }
     in.endObject();
   }
@@ -140,8 +158,10 @@ final class GatewayJson {
       case BYTES -> bytes(text(in));
       case STRING -> text(in);
       case BOOL -> in.nextBoolean();
+      case INT32 -> in.nextInt();
+      case UINT32, FIXED32 -> Integer.parseUnsignedInt(in.nextString());
       case INT64 -> in.nextLong();
-      case UINT64 -> Long.parseUnsignedLong(in.nextString());
+      case UINT64, FIXED64 -> Long.parseUnsignedLong(in.nextString());
       case ENUM -> constant(field.getEnumType(), in.nextString());
       default -> throw new IllegalStateException("no request has a field like " + field);
     };

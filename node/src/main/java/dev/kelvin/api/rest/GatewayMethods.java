@@ -1,5 +1,7 @@
 package dev.kelvin.api.rest;
 
+import static java.util.Map.entry;
+
 import dev.kelvin.proto.console.ConsoleGrpc;
 import dev.kelvin.proto.etcdserverpb.AuthGrpc;
 import dev.kelvin.proto.etcdserverpb.ClusterGrpc;
@@ -12,12 +14,79 @@ import dev.kelvin.proto.tenant.TenantsGrpc;
 import dev.kelvin.proto.v3electionpb.ElectionGrpc;
 import dev.kelvin.proto.v3lockpb.LockGrpc;
 import io.grpc.MethodDescriptor;
+import java.util.Map;
 
 /**
  * The paths of etcd's JSON gateway, as the annotations in etcd's .proto files name them. etcd has
  * no path for {@code KV.RangeStream}.
  */
-final class GatewayMethods {
+public final class GatewayMethods {
+  /** By the path after {@code /v3/}. */
+  public static final Map<String, MethodDescriptor<?, ?>> BY_PATH =
+      Map.<String, MethodDescriptor<?, ?>>ofEntries(
+          entry("kv/range", KVGrpc.getRangeMethod()),
+          entry("kv/put", KVGrpc.getPutMethod()),
+          entry("kv/deleterange", KVGrpc.getDeleteRangeMethod()),
+          entry("kv/txn", KVGrpc.getTxnMethod()),
+          entry("kv/compaction", KVGrpc.getCompactMethod()),
+          entry("watch", WatchGrpc.getWatchMethod()),
+          entry("lease/grant", LeaseGrpc.getLeaseGrantMethod()),
+          entry("lease/revoke", LeaseGrpc.getLeaseRevokeMethod()),
+          entry("kv/lease/revoke", LeaseGrpc.getLeaseRevokeMethod()),
+          entry("lease/keepalive", LeaseGrpc.getLeaseKeepAliveMethod()),
+          entry("lease/timetolive", LeaseGrpc.getLeaseTimeToLiveMethod()),
+          entry("kv/lease/timetolive", LeaseGrpc.getLeaseTimeToLiveMethod()),
+          entry("lease/leases", LeaseGrpc.getLeaseLeasesMethod()),
+          entry("kv/lease/leases", LeaseGrpc.getLeaseLeasesMethod()),
+          entry("cluster/member/add", ClusterGrpc.getMemberAddMethod()),
+          entry("cluster/member/remove", ClusterGrpc.getMemberRemoveMethod()),
+          entry("cluster/member/update", ClusterGrpc.getMemberUpdateMethod()),
+          entry("cluster/member/list", ClusterGrpc.getMemberListMethod()),
+          entry("cluster/member/promote", ClusterGrpc.getMemberPromoteMethod()),
+          entry("maintenance/alarm", MaintenanceGrpc.getAlarmMethod()),
+          entry("maintenance/status", MaintenanceGrpc.getStatusMethod()),
+          entry("maintenance/defragment", MaintenanceGrpc.getDefragmentMethod()),
+          entry("maintenance/hash", MaintenanceGrpc.getHashMethod()),
+          entry("maintenance/hashkv", MaintenanceGrpc.getHashKVMethod()),
+          entry("maintenance/snapshot", MaintenanceGrpc.getSnapshotMethod()),
+          entry("maintenance/transfer-leadership", MaintenanceGrpc.getMoveLeaderMethod()),
+          entry("maintenance/downgrade", MaintenanceGrpc.getDowngradeMethod()),
+          entry("auth/enable", AuthGrpc.getAuthEnableMethod()),
+          entry("auth/disable", AuthGrpc.getAuthDisableMethod()),
+          entry("auth/status", AuthGrpc.getAuthStatusMethod()),
+          entry("auth/authenticate", AuthGrpc.getAuthenticateMethod()),
+          entry("auth/user/add", AuthGrpc.getUserAddMethod()),
+          entry("auth/user/get", AuthGrpc.getUserGetMethod()),
+          entry("auth/user/list", AuthGrpc.getUserListMethod()),
+          entry("auth/user/delete", AuthGrpc.getUserDeleteMethod()),
+          entry("auth/user/changepw", AuthGrpc.getUserChangePasswordMethod()),
+          entry("auth/user/grant", AuthGrpc.getUserGrantRoleMethod()),
+          entry("auth/user/revoke", AuthGrpc.getUserRevokeRoleMethod()),
+          entry("auth/role/add", AuthGrpc.getRoleAddMethod()),
+          entry("auth/role/get", AuthGrpc.getRoleGetMethod()),
+          entry("auth/role/list", AuthGrpc.getRoleListMethod()),
+          entry("auth/role/delete", AuthGrpc.getRoleDeleteMethod()),
+          entry("auth/role/grant", AuthGrpc.getRoleGrantPermissionMethod()),
+          entry("auth/role/revoke", AuthGrpc.getRoleRevokePermissionMethod()),
+          entry("lock/lock", LockGrpc.getLockMethod()),
+          entry("lock/unlock", LockGrpc.getUnlockMethod()),
+          entry("election/campaign", ElectionGrpc.getCampaignMethod()),
+          entry("election/proclaim", ElectionGrpc.getProclaimMethod()),
+          entry("election/leader", ElectionGrpc.getLeaderMethod()),
+          entry("election/observe", ElectionGrpc.getObserveMethod()),
+          entry("election/resign", ElectionGrpc.getResignMethod()),
+          // Kelvin's own, for the console.
+          entry("history/versions", HistoryGrpc.getVersionsMethod()),
+          entry("history/revision", HistoryGrpc.getRevisionAtMethod()),
+          entry("console/top", ConsoleGrpc.getTopMethod()),
+          entry("console/overview", ConsoleGrpc.getOverviewMethod()),
+          entry("console/decode", ConsoleGrpc.getDecodeMethod()),
+          entry("console/folder", ConsoleGrpc.getFolderMethod()),
+          entry("console/changed", ConsoleGrpc.getChangedMethod()),
+          entry("console/usage", ConsoleGrpc.getUsageMethod()),
+          entry("console/leases", ConsoleGrpc.getLeasesMethod()),
+          entry("tenant/list", TenantsGrpc.getListMethod()));
+
   private GatewayMethods() {}
 
   /** Whether calls can go on forever: streams, and those that wait for a lock or an election. */
@@ -25,75 +94,5 @@ final class GatewayMethods {
     return !method.getType().serverSendsOneMessage()
         || method == LockGrpc.getLockMethod()
         || method == ElectionGrpc.getCampaignMethod();
-  }
-
-  /**
-   * Returns the method that a path stands for, or null.
-   *
-   * @param path without the prefix {@code /v3/}
-   */
-  static MethodDescriptor<?, ?> find(String path) {
-    return switch (path) {
-      case "kv/range" -> KVGrpc.getRangeMethod();
-      case "kv/put" -> KVGrpc.getPutMethod();
-      case "kv/deleterange" -> KVGrpc.getDeleteRangeMethod();
-      case "kv/txn" -> KVGrpc.getTxnMethod();
-      case "kv/compaction" -> KVGrpc.getCompactMethod();
-      case "watch" -> WatchGrpc.getWatchMethod();
-      case "lease/grant" -> LeaseGrpc.getLeaseGrantMethod();
-      case "lease/revoke", "kv/lease/revoke" -> LeaseGrpc.getLeaseRevokeMethod();
-      case "lease/keepalive" -> LeaseGrpc.getLeaseKeepAliveMethod();
-      case "lease/timetolive", "kv/lease/timetolive" -> LeaseGrpc.getLeaseTimeToLiveMethod();
-      case "lease/leases", "kv/lease/leases" -> LeaseGrpc.getLeaseLeasesMethod();
-      case "cluster/member/add" -> ClusterGrpc.getMemberAddMethod();
-      case "cluster/member/remove" -> ClusterGrpc.getMemberRemoveMethod();
-      case "cluster/member/update" -> ClusterGrpc.getMemberUpdateMethod();
-      case "cluster/member/list" -> ClusterGrpc.getMemberListMethod();
-      case "cluster/member/promote" -> ClusterGrpc.getMemberPromoteMethod();
-      case "maintenance/alarm" -> MaintenanceGrpc.getAlarmMethod();
-      case "maintenance/status" -> MaintenanceGrpc.getStatusMethod();
-      case "maintenance/defragment" -> MaintenanceGrpc.getDefragmentMethod();
-      case "maintenance/hash" -> MaintenanceGrpc.getHashMethod();
-      case "maintenance/hashkv" -> MaintenanceGrpc.getHashKVMethod();
-      case "maintenance/snapshot" -> MaintenanceGrpc.getSnapshotMethod();
-      case "maintenance/transfer-leadership" -> MaintenanceGrpc.getMoveLeaderMethod();
-      case "maintenance/downgrade" -> MaintenanceGrpc.getDowngradeMethod();
-      case "auth/enable" -> AuthGrpc.getAuthEnableMethod();
-      case "auth/disable" -> AuthGrpc.getAuthDisableMethod();
-      case "auth/status" -> AuthGrpc.getAuthStatusMethod();
-      case "auth/authenticate" -> AuthGrpc.getAuthenticateMethod();
-      case "auth/user/add" -> AuthGrpc.getUserAddMethod();
-      case "auth/user/get" -> AuthGrpc.getUserGetMethod();
-      case "auth/user/list" -> AuthGrpc.getUserListMethod();
-      case "auth/user/delete" -> AuthGrpc.getUserDeleteMethod();
-      case "auth/user/changepw" -> AuthGrpc.getUserChangePasswordMethod();
-      case "auth/user/grant" -> AuthGrpc.getUserGrantRoleMethod();
-      case "auth/user/revoke" -> AuthGrpc.getUserRevokeRoleMethod();
-      case "auth/role/add" -> AuthGrpc.getRoleAddMethod();
-      case "auth/role/get" -> AuthGrpc.getRoleGetMethod();
-      case "auth/role/list" -> AuthGrpc.getRoleListMethod();
-      case "auth/role/delete" -> AuthGrpc.getRoleDeleteMethod();
-      case "auth/role/grant" -> AuthGrpc.getRoleGrantPermissionMethod();
-      case "auth/role/revoke" -> AuthGrpc.getRoleRevokePermissionMethod();
-      case "lock/lock" -> LockGrpc.getLockMethod();
-      case "lock/unlock" -> LockGrpc.getUnlockMethod();
-      case "election/campaign" -> ElectionGrpc.getCampaignMethod();
-      case "election/proclaim" -> ElectionGrpc.getProclaimMethod();
-      case "election/leader" -> ElectionGrpc.getLeaderMethod();
-      case "election/observe" -> ElectionGrpc.getObserveMethod();
-      case "election/resign" -> ElectionGrpc.getResignMethod();
-      // Kelvin's own, for the console.
-      case "history/versions" -> HistoryGrpc.getVersionsMethod();
-      case "history/revision" -> HistoryGrpc.getRevisionAtMethod();
-      case "console/top" -> ConsoleGrpc.getTopMethod();
-      case "console/overview" -> ConsoleGrpc.getOverviewMethod();
-      case "console/decode" -> ConsoleGrpc.getDecodeMethod();
-      case "console/folder" -> ConsoleGrpc.getFolderMethod();
-      case "console/changed" -> ConsoleGrpc.getChangedMethod();
-      case "console/usage" -> ConsoleGrpc.getUsageMethod();
-      case "console/leases" -> ConsoleGrpc.getLeasesMethod();
-      case "tenant/list" -> TenantsGrpc.getListMethod();
-      default -> null;
-    };
   }
 }

@@ -85,7 +85,7 @@ public class GatewayRoutes {
   private void answer(RoutingContext context) {
     var request = context.request();
     var path = request.path();
-    var method = GatewayMethods.find(path.substring(path.indexOf('/', 1) + 1));
+    var method = GatewayMethods.BY_PATH.get(path.substring(path.indexOf('/', 1) + 1));
     var origin = request.getHeader(HttpHeaders.ORIGIN);
     boolean invited = origin != null && browsers.origins().contains(origin);
     if (invited) {

@@ -23,6 +23,9 @@ final class ResponseJson {
 
   private static final int BLOCK_BYTES = 768;
 
+  /** The number of the field that has the value of a map's entry. */
+  private static final int MAP_VALUE = 2;
+
   /** A message that has begun. */
   private static final class Level {
     final Descriptor type;
@@ -30,15 +33,23 @@ final class ResponseJson {
     /** What is left of the response when this message ends. */
     final long restBytes;
 
+    /** Whether it is the entry of a map, which has its key and then its value. */
+    final boolean entry;
+
     @Nullable FieldDescriptor lastField;
 
-    Level(Descriptor type, long restBytes) {
+    Level(Descriptor type, long restBytes, boolean entry) {
       this.type = type;
       this.restBytes = restBytes;
+      this.entry = entry;
     }
 
-    boolean inList() {
-      return lastField != null && lastField.isRepeated();
+    /** What closes the last field. */
+    String fieldEnd() {
+      if (lastField == null || !lastField.isRepeated()) {
+        return "";
+      }
+      return lastField.isMapField() ? "}" : "]";
     }
   }
 
@@ -50,6 +61,9 @@ final class ResponseJson {
 
   private boolean binary;
 
+  /** What is left of a field that this release does not know. A later member can have sent it. */
+  private long unknownBytes;
+
   /** The list of numbers that has begun. They follow each other without tags. */
   private @Nullable FieldDescriptor packed;
 
@@ -58,7 +72,7 @@ final class ResponseJson {
 
   ResponseJson(Descriptor type, long lengthBytes) {
     restBytes = lengthBytes;
-    levels.push(new Level(type, 0));
+    levels.push(new Level(type, 0, false));
   }
 
   /** Bytes of the response that are not translated yet. */
@@ -78,8 +92,15 @@ final class ResponseJson {
         if (!string(in, out)) {
           return false;
         }
+      } else if (unknownBytes > 0) {
+        if (!skip(in)) {
+          return false;
+        }
       } else if (restBytes == level.restBytes) {
-        writeAscii(out, level.lastField == null ? "{}" : level.inList() ? "]}" : "}");
+        if (!level.entry) {
+          writeAscii(out, level.lastField == null ? "{" : level.fieldEnd());
+          out.writeByte('}');
+        }
         levels.pop();
       } else if (in.readableBytes() < Math.min(restBytes, MAX_FIELD_HEAD_BYTES)) {
         return false;
@@ -95,31 +116,42 @@ final class ResponseJson {
     if (field == null) {
       int tag = (int) varint(in);
       field = level.type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
-      if (field.isPackable()
-          && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+      int wireType = WireFormat.getTagWireType(tag);
+      boolean hasLength = wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED;
+      if (field == null) {
+        long value = number(wireType, in);
+        unknownBytes = hasLength ? value : 0;
+        return;
+      }
+      if (field.isPackable() && hasLength) {
         long length = varint(in);
         packed = length == 0 ? null : field;
         afterPackedBytes = restBytes - length;
         return;
       }
     }
-    long value = varint(in);
+    long value = number(field.getLiteType().getWireType(), in);
     if (restBytes == afterPackedBytes) {
       packed = null;
     }
-    if (value == 0 && !field.isRepeated() && field.getLiteType().isPackable()) {
-      return;
-    }
-    if (field.equals(level.lastField)) {
+    if (level.entry) {
+      if (field.getNumber() == MAP_VALUE) {
+        out.writeByte(':');
+      }
+    } else if (field.equals(level.lastField)) {
       out.writeByte(',');
+    } else if (value == 0 && isLeftOutIfZero(field)) {
+      return;
     } else {
-      writeAscii(out, level.lastField == null ? "{\"" : level.inList() ? "],\"" : ",\"");
+      writeAscii(out, level.fieldEnd());
+      writeAscii(out, level.lastField == null ? "{\"" : ",\"");
       writeAscii(out, field.getName());
-      writeAscii(out, field.isRepeated() ? "\":[" : "\":");
+      writeAscii(out, field.isMapField() ? "\":{" : field.isRepeated() ? "\":[" : "\":");
       level.lastField = field;
     }
     switch (field.getType()) {
-      case MESSAGE -> levels.push(new Level(field.getMessageType(), restBytes - value));
+      case MESSAGE ->
+          levels.push(new Level(field.getMessageType(), restBytes - value, field.isMapField()));
       case STRING, BYTES -> {
         out.writeByte('"');
         stringBytes = value;
@@ -129,12 +161,17 @@ final class ResponseJson {
     }
   }
 
+  private static boolean isLeftOutIfZero(FieldDescriptor field) {
+    return !field.isRepeated() && !field.hasPresence() && field.getLiteType().isPackable();
+  }
+
   private static String scalar(FieldDescriptor field, long value) {
     return switch (field.getType()) {
       case BOOL -> Boolean.toString(value != 0);
-      case UINT32, INT32 -> Long.toString(value);
+      case INT32 -> Integer.toString((int) value);
+      case UINT32, FIXED32 -> Integer.toUnsignedString((int) value);
       case INT64 -> "\"" + value + "\"";
-      case UINT64 -> "\"" + Long.toUnsignedString(value) + "\"";
+      case UINT64, FIXED64 -> "\"" + Long.toUnsignedString(value) + "\"";
       case ENUM -> {
         var constant = field.getEnumType().findValueByNumber((int) value);
         yield constant == null ? Long.toString(value) : "\"" + constant.getName() + "\"";
@@ -191,6 +228,30 @@ final class ResponseJson {
         out.writeByte(next);
       }
     }
+  }
+
+  /** Returns whether the unknown field has ended. */
+  private boolean skip(ByteBuf in) {
+    int length = (int) Math.min(unknownBytes, in.readableBytes());
+    in.skipBytes(length);
+    restBytes -= length;
+    unknownBytes -= length;
+    return unknownBytes == 0;
+  }
+
+  /** Reads the value of a field, or its length. */
+  private long number(int wireType, ByteBuf in) {
+    return switch (wireType) {
+      case WireFormat.WIRETYPE_FIXED32 -> {
+        restBytes -= Integer.BYTES;
+        yield in.readIntLE();
+      }
+      case WireFormat.WIRETYPE_FIXED64 -> {
+        restBytes -= Long.BYTES;
+        yield in.readLongLE();
+      }
+      default -> varint(in);
+    };
   }
 
   private long varint(ByteBuf in) {
