@@ -259,7 +259,8 @@ spec:
                       rule: self.size() == 1 || !('none' in self)
                   retention:
                     description: 'How far back a restore can go, for example 36h or
-                      7d. Default: what the destination remembers, or else 7d.'
+                      7d. Default: what the destination remembers, or else all backups
+                      stay.'
                     maxLength: 16
                     pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d))+$
                     type: string

@@ -131,7 +131,7 @@ public final class BackupCommands {
               Option.value(
                   "--retention",
                   "DURATION",
-                  RETENTION + " Default: what the destination remembers, or 7d."),
+                  RETENTION + " Default: what the destination remembers, or all backups stay."),
               new Option(
                   List.of("--continuous"),
                   "",

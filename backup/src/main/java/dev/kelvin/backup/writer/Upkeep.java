@@ -31,8 +31,6 @@ final class Upkeep {
   private static final Duration TIDY_INTERVAL = Duration.ofMinutes(10);
   private static final Duration FAILED_TEST_INTERVAL = Duration.ofHours(1);
 
-  private static final Duration DEFAULT_RETENTION = Duration.ofDays(7);
-
   /** How long a test waits for the upload of the changes that its digest includes. */
   private static final Duration UPLOAD_LIMIT = Duration.ofSeconds(30);
 
@@ -127,13 +125,12 @@ final class Upkeep {
     var settings = watch.followSettings();
     state.survey(repository, catalog.refreshAmongAll(), catalog);
     boolean untested = policy.tests().isPresent() && nextTest.equals(Instant.MIN);
-    // The old chain may be the last that can be read.
-    if (!untested && !testFailed) {
-      var retention =
-          new Retention(
-              repository,
-              settings.retention().orElse(DEFAULT_RETENTION),
-              settings.recipientsOrNone());
+    var period = settings.retention();
+    if (period.isEmpty()) {
+      state.logOnce("no retention is set, so all backups stay; --retention sets one");
+    } else if (!untested && !testFailed) {
+      // Until a test has passed, the old chain may be the last that can be read.
+      var retention = new Retention(repository, period.get(), settings.recipientsOrNone());
       var pruned = retention.prune(catalog.timeline(), now);
       if (!pruned.isEmpty()) {
         state.log("deleted " + pruned.size() + " expired objects");

@@ -190,6 +190,20 @@ class BackupChainIT {
     }
   }
 
+  @Test
+  void anAgentWithoutARetentionKeepsOldSnapshots() throws Exception {
+    for (int days : List.of(30, 20)) {
+      nodes.put("key", "of " + days);
+      backup.ok("save");
+      backdate(backup.files(".db.zst").getLast(), Duration.ofDays(days));
+    }
+    var old = backup.files(".db.zst");
+    try (var writer = new WriterProcess(backup, "--test-schedule=never")) {
+      writer.await("tidied", () -> writer.output().contains("all backups stay"));
+    }
+    assertTrue(backup.files(".db.zst").containsAll(old));
+  }
+
   private static void backdate(Path object, Duration age) throws IOException {
     var time = Instant.now().minus(age).toString().replaceAll("[-:]", "").substring(0, 15);
     Files.move(object, Path.of(object.toString().replaceAll("\\d{8}T\\d{6}", time)));
@@ -201,7 +215,7 @@ class BackupChainIT {
     var lost = backup.ok("save").get("timeline").getAsString();
     try (var empty = new Nodes(directory, 1)) {
       var ofEmpty = Backup.inDirectory(directory, empty.endpoints());
-      ofEmpty.fails("NoBackup", "--timeline", "restore", "--at=" + revision, "--prefix=", "--yes");
+      ofEmpty.fails("NoBackup", "--timeline", "restore", "--at=" + revision, "--all", "--yes");
       while (empty.put("key", "value") <= revision) {
         // A higher revision does not make it a descendant.
       }
@@ -214,7 +228,7 @@ class BackupChainIT {
       assertEquals(
           0,
           ofEmpty
-              .run("restore", "--at=" + revision, "--prefix=", "--yes", "--timeline=" + lost)
+              .run("restore", "--at=" + revision, "--all", "--yes", "--timeline=" + lost)
               .exit());
       assertEquals(nodes.state().keys().size(), empty.state().keys().size());
     }
@@ -355,8 +369,7 @@ class BackupChainIT {
           assertTrue(next.status().get("restored").getAsBoolean());
         }
         Backup.inDirectory(directory, restored.endpoints())
-            .fails(
-                "NotCovered", "add --timeline", "restore", "--at=" + last.revision(), "--prefix=");
+            .fails("NotCovered", "add --timeline", "restore", "--at=" + last.revision(), "--all");
       }
       assertEquals(last, backup.restore("--at=" + last.revision()));
 

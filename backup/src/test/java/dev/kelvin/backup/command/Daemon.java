@@ -3,6 +3,7 @@ package dev.kelvin.backup.command;
 import dev.kelvin.checker.process.FreePorts;
 import dev.kelvin.checker.process.ServerProcess;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -56,8 +57,16 @@ class Daemon implements AutoCloseable {
     var deadline = Instant.now().plus(limit);
     while (!condition.getAsBoolean()) {
       if (process.waitFor(100, TimeUnit.MILLISECONDS) || Instant.now().isAfter(deadline)) {
-        throw new AssertionError("not " + what + "\n" + Files.readString(log));
+        throw new AssertionError("not " + what + "\n" + output());
       }
+    }
+  }
+
+  final String output() {
+    try {
+      return Files.readString(log);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -23,7 +23,7 @@ public record Backup(
         @Size(min = 1, max = 64)
         @Nullable String timeZone,
     @JsonPropertyDescription(
-            "How far back a restore can go, for example 36h or 7d. Default: what the destination remembers, or else 7d.")
+            "How far back a restore can go, for example 36h or 7d. Default: what the destination remembers, or else all backups stay.")
         @Size(max = 16)
         @Pattern(NodeSettings.DURATION)
         @Nullable String retention,
