@@ -172,7 +172,7 @@ e2e: jdk ## tests on a real Kubernetes: K3s in Docker, or KUBECONFIG with E2E_KU
 	@[ "$$E2E_KUBECONFIG" = true ] || $(BUILD_IMAGES)
 	$(E2E_TESTS) '-Dit.test=$(if $(TEST),$(TEST),*IT,!PackagesIT,!OperatorFaultsIT,!ManyClustersIT)'
 
-manifests: ## writes deploy/kelvin-operator.yaml, and the copy of crds/ in the chart (needs helm)
+manifests: ## writes the plain manifests in deploy/, and the copy of crds/ in the chart (needs helm)
 	@scripts/manifests
 
 references: jdk ## writes docs/reference/ from the options of the node and from crds/, and checks the manual

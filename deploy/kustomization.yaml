@@ -1,6 +1,5 @@
 # The operator, from a clone or from the URL of a Git repository: kubectl apply -k 'URL//deploy?ref=TAG'
-# Do not run kubectl delete -k: it deletes the CRDs, and with them every cluster. docs/kubernetes.md has the
-# command that removes only the operator.
+# Apply deploy/crds first. It is not listed here, so that kubectl delete -k leaves the clusters.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,7 +1,7 @@
 {{- if .Values.crds.install }}
 {{- range list "kvclusters" "kvbackups" "kvtenants" }}
 {{- $crd := $.Files.Get (printf "files/%s.kelvin.dev-v1.yml" .) | fromYaml }}
-{{- $_ := set $crd.metadata "annotations" (dict "helm.sh/resource-policy" "keep") }}
+{{- $_ := set $crd.metadata "annotations" (dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false,Delete=false" "kustomize.toolkit.fluxcd.io/prune" "disabled") }}
 {{- $_ := set $crd.metadata "labels" (include "kelvin-operator.labels" $ | fromYaml) }}
 {{- /*
 It stays when its release is uninstalled, and another release may not change it without --take-ownership. Nor need it, as long

@@ -30,10 +30,12 @@ abstract class ChartsChecks {
   @Test
   void thePlainManifestsAreWhatTheChartGives() throws Exception {
     shell.run("scripts/manifests " + directory);
-    assertEquals(
-        Files.readString(directory.resolve("kelvin-operator.yaml")),
-        Project.read("deploy/kelvin-operator.yaml"),
-        "deploy/kelvin-operator.yaml is out of date; run: make manifests");
+    for (var file : new String[] {"kelvin-operator.yaml", "crds/kelvin-crds.yaml"}) {
+      assertEquals(
+          Files.readString(directory.resolve(file)),
+          Project.read("deploy/" + file),
+          "deploy/" + file + " is out of date; run: make manifests");
+    }
   }
 
   @Test
@@ -76,16 +78,15 @@ abstract class ChartsChecks {
   @Order(1)
   void theUrlOfARepositoryInstallsTheOperatorWithoutHelm() {
     Kubernetes.get().withoutOperator();
-    var own = "-l app.kubernetes.io/name=kelvin-operator";
+    var url = "'file://%s//deploy%%s'".formatted(Project.ROOT);
     try {
-      shell.run("kubectl apply -k 'file://%s//deploy'".formatted(Project.ROOT));
+      shell.run("kubectl apply -k " + url.formatted("/crds"));
+      shell.run("kubectl apply -k " + url.formatted(""));
       shell.run("kubectl -n kelvin-system rollout status deployment/kelvin-operator --timeout=2m");
     } finally {
-      shell.run(
-          "kubectl -n kelvin-system delete deployment,service,role,rolebinding,serviceaccount "
-              + own);
-      shell.run("kubectl delete clusterrole,clusterrolebinding " + own);
+      shell.run("kubectl delete --ignore-not-found -k " + url.formatted(""));
     }
+    shell.run("kubectl get crd/kvclusters.kelvin.dev namespace/kelvin-system");
   }
 
   @Test

@@ -47,6 +47,14 @@ class ChartsTest {
   }
 
   @Test
+  void theOperatorsManifestHasNothingWhoseDeletionTakesClustersAlong() {
+    var manifest = Project.read("deploy/kelvin-operator.yaml");
+    for (var kind : List.of("CustomResourceDefinition", "Namespace")) {
+      assertFalse(manifest.contains("\nkind: " + kind), kind);
+    }
+  }
+
+  @Test
   void everyAlertNamesItsSectionOfTheManual() {
     JsonNode file =
         Serialization.unmarshal(
