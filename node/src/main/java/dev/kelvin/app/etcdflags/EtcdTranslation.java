@@ -8,6 +8,7 @@ import dev.kelvin.app.options.ServerOption;
 import dev.kelvin.app.options.UnixSocket;
 import dev.kelvin.config.PeerNames;
 import dev.kelvin.peer.PeerAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -89,7 +90,9 @@ public final class EtcdTranslation {
             ServerOption.EXIT_ZERO_WHEN_STOPPED,
             ServerOption.STRICT_READINESS)
         .forEach(option -> defaults.put(option, value("true")));
-    defaults.put(ServerOption.DATA_DIR, value(name + ".etcd"));
+    var data =
+        DefaultDataDirectory.choose(Path.of(name + ".etcd"), DefaultDataDirectory.BITNAMI_VOLUME);
+    defaults.put(ServerOption.DATA_DIR, value(data.toString()));
     defaults.put(ServerOption.LISTEN_HTTP, value("127.0.0.1:0"));
     defaults.put(ServerOption.HTTP_METRICS_ONLY, value(Boolean.toString(metricsOnly)));
     defaults.put(ServerOption.BUMP_REVISION, value("0"));

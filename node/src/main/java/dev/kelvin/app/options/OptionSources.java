@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -54,6 +55,12 @@ public final class OptionSources {
 
   /** A value in quotes, as in a script or in a file for {@code docker run --env-file}. */
   private static final Pattern QUOTED = Pattern.compile("([\"'])(.*)\\1");
+
+  /** The beginning of a remark after a value, as other files have it. */
+  private static final Pattern REMARK = Pattern.compile("[\\s\u00a0](#|;|//)|#\\s");
+
+  /** The options whose values are paths. Every text is a valid one, but maybe another. */
+  private static final Set<String> PATH_FORMS = Set.of("DIR", "FILE");
 
   private OptionSources() {}
 
@@ -107,10 +114,20 @@ public final class OptionSources {
     values.putAll(given);
     values.replaceAll(OptionSources::normalized);
     SingleNode.complete(values);
+    refuseEmptySnapshot(values);
     for (var setting : ServerOption.values()) {
       values.putIfAbsent(setting, new Value(setting.standard(), setting.option()));
     }
     return values;
+  }
+
+  /** A restore must not become a new, empty cluster because a variable is empty. */
+  private static void refuseEmptySnapshot(Map<ServerOption, Value> values) {
+    var snapshot = values.get(ServerOption.FROM_SNAPSHOT);
+    if (snapshot != null && snapshot.text().isEmpty()) {
+      throw new OptionException(
+          snapshot.spelling() + ": must name a file; for an empty cluster, leave the option out");
+    }
   }
 
   /** Turns TRUE and False into true and false, for options that take nothing else. */
@@ -146,6 +163,11 @@ public final class OptionSources {
                   variable.substring("KELVIN_".length()).toLowerCase(Locale.ROOT).replace('_', '-');
               var setting = ServerOption.byKey(key).filter(s -> s.variable().equals(variable));
               if (setting.isPresent()) {
+                // Files of variables, as for systemd and Docker, leave remarks in the values.
+                if (PATH_FORMS.contains(setting.get().form())) {
+                  refuseRemark(text, variable);
+                  refuseOuterSpace(text, variable);
+                }
                 values.put(setting.get(), new Value(unquoted(text), variable));
               } else if (!SERVICE_LINK.matcher(variable).matches()
                   && !Variables.isForClients(variable)) {
@@ -200,10 +222,31 @@ public final class OptionSources {
                     .map(s -> ", did you mean " + s.property() + "?")
                     .orElse(""));
       }
-      values.put(
-          setting.get(), new Value(unquoted(stripped(property.getValue())), file + ": " + name));
+      var text = stripped(property.getValue());
+      refuseRemark(text, file + ": " + name);
+      values.put(setting.get(), new Value(unquoted(text), file + ": " + name));
     }
     return values;
+  }
+
+  /**
+   * The remark is not cut off, because a member can have its data under the whole text. The message
+   * does not repeat the text, which can be a password.
+   */
+  private static void refuseRemark(String text, String spelling) {
+    if (REMARK.matcher(text.replaceFirst("^([\"']).*?\\1", "")).find()) {
+      throw new OptionException(
+          spelling
+              + ": has a remark after its value; give the remark a line of its own, or put the value in quotes if all of it is meant");
+    }
+  }
+
+  private static void refuseOuterSpace(String text, String spelling) {
+    if (!text.isBlank() && !stripped(text).equals(text)) {
+      throw new OptionException(
+          spelling
+              + ": has a space or a line end around its value; remove it, or put the value in quotes if all of it is meant");
+    }
   }
 
   private static String unquoted(String text) {

@@ -30,6 +30,13 @@ final class SingleNode {
       given.remove(ServerOption.SINGLE_NODE);
       return;
     }
+    for (var cluster : List.of(ServerOption.JOIN, ServerOption.INITIAL_CLUSTER)) {
+      if (given.containsKey(cluster)) {
+        throw new OptionException(
+            "%s: is empty, so %s would bootstrap a cluster of its own; name the other members, or leave the option out"
+                .formatted(given.get(cluster).spelling(), option.spelling()));
+      }
+    }
     if (option.text().matches("|true|false")) {
       throw new OptionException(
           "%s: must be the host to listen on for clients, such as 127.0.0.1 or 0.0.0.0, got \"%s\""
