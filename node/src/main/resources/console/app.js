@@ -116,7 +116,7 @@ function App() {
       }
       ${
         overview
-          ? html`<div class="stack ${error ? "outdated" : ""}"><${view?.View ?? NoView} route=${route} samples=${samples} backups=${backups} problems=${found} /></div>`
+          ? html`<div class="stack ${error ? "outdated" : ""}"><${view?.View ?? NoView} route=${route} samples=${samples} backups=${backups} problems=${found} outdated=${Boolean(error)} /></div>`
           : !error && html`<${Loading} />`
       }
     </main>

@@ -154,8 +154,13 @@ function* ofMember(member, overview, samples) {
 }
 
 /** @param {Backup} backup */
-function* ofBackup({ name, broken, silent, late, ageSeconds, lagRevisions }) {
-  if (broken) {
+function* ofBackup({ title: name, expired, broken, silent, late, ageSeconds, lagRevisions }) {
+  if (expired) {
+    yield error(
+      `The backup ${name} has stopped. It was last heard of ${duration(ageSeconds)} ago.`,
+      "Start its backup agent, `kelvin backup run`, or read its log. If you have given this backup up, dismiss its row below.",
+    );
+  } else if (broken) {
     yield error(
       `The backup ${name} has a gap, because the cluster has removed changes that it lacks.`,
       "If its backup agent runs, it goes on with a new snapshot. Read the agent's log.",

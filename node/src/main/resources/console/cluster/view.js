@@ -9,15 +9,17 @@ import { sum } from "./samples.js";
 /** @import {Member, Vitals} from "../shared/api.js" */
 /** @import {Sample} from "./samples.js" */
 
-/** @param {{samples: Sample[], backups: import("./backups.js").Backup[], problems: import("./problems.js").Problem[]}} props */
-export function ClusterView({ samples, backups, problems }) {
+/** @param {{samples: Sample[], backups: import("./backups.js").Backup[], problems: import("./problems.js").Problem[], outdated: boolean}} props */
+export function ClusterView({ samples, backups, problems, outdated }) {
   const { overview } = useApp();
   const { members, root } = overview;
   const self = members.find((member) => member.id === overview.memberId);
   return html`
     <header class="row"><h1 class="grow">Cluster</h1><span class="muted">${hexId(overview.clusterId)}, as ${self?.name} sees it</span></header>
     <div class="stack tight">
+      ${outdated && html`<${Notice} title="The health is unknown">This page shows the last answer.<//>`}
       ${
+        !outdated &&
         problems.length === 0 &&
         html`<${Notice} level="good" title="Healthy">
         ${members.length === 1 ? "The only member answers" : `All ${count(members.length, "member")} answer`}, and no alarm is raised.

@@ -1,9 +1,11 @@
 import * as api from "../shared/api.js";
 import { parseKey, showKey } from "../shared/bytes.js";
 import { useApp } from "../shared/hooks.js";
+import { patiently } from "../shared/outcome.js";
 import { html } from "../shared/preact.js";
 import { go } from "../shared/route.js";
 import { Dialog, Field, Name } from "../shared/widgets.js";
+import { commit } from "./commit.js";
 import { isOfAnotherTenant } from "./foreign-leases.js";
 import { reversed } from "./plan.js";
 import { undoable } from "./undo.js";
@@ -21,11 +23,15 @@ export function CopyKey({ entry, renames }) {
     if (lease && (await isOfAnotherTenant(lease, key, await api.tenants())))
       throw new Error("The lease belongs to another tenant, which could not renew it any more. Clear the box for it.");
     // The put comes first. The lease of a key with a TTL would end with the deletion.
-    const changes = [{ key, after: { ...entry, lease } }, ...(renames ? [{ key: entry.key, before: entry }] : [])];
-    const revision = await api.commit(changes);
+    const [target, source] = [
+      { key, after: { ...entry, lease } },
+      { key: entry.key, before: entry },
+    ];
+    const changes = renames ? [target, source] : [target];
+    const revision = await commit(changes, { sources: renames ? [] : [source] });
     if (!revision) {
       throw new Error(
-        !renames || (await api.entryAt(key, 0))
+        (await patiently(() => api.entryAt(key, 0)))
           ? "A key with this name exists already. Nothing was written."
           : "Somebody else has changed this key. Nothing was written. Cancel to see it.",
       );

@@ -1,45 +1,46 @@
-import * as api from "../shared/api.js";
 import { prefixRange } from "../shared/bytes.js";
 import { count } from "../shared/format.js";
 import { useApp, useLoad } from "../shared/hooks.js";
 import { html } from "../shared/preact.js";
-import { call, write } from "../shared/session.js";
-import { Dialog, Name, loaded } from "../shared/widgets.js";
+import { call } from "../shared/session.js";
+import { Dialog, Name, Notice, loaded } from "../shared/widgets.js";
+import { commit, deletePrefix } from "./commit.js";
 import { reversed, stateAt } from "./plan.js";
 import { undoable } from "./undo.js";
 
-const WAY_BACK = "You can undo this until the history is compacted.";
+/** @param {{leased: boolean}} props whether a key has a lease */
+const WayBack = ({ leased }) =>
+  leased
+    ? html`<${Notice} level="warning" title="An undo may not bring back all of this">
+      A key with a lease returns as it was only while that lease lives. The lease of a key with a TTL ends with the key.
+    <//>`
+    : html`<p class="muted">You can undo this until the history is compacted.</p>`;
 
-/** @param {{entry: api.Entry}} props */
+/** @param {{entry: import("../shared/api.js").Entry}} props */
 export function DeleteKey({ entry }) {
   const { notify } = useApp();
   const { key } = entry;
   async function remove() {
     const changes = [{ key, before: entry }];
-    const revision = await api.commit(changes);
+    const revision = await commit(changes);
     if (!revision) throw new Error("Somebody else has changed this key. Nothing was deleted. Cancel to see it.");
     notify(undoable("Deleted 1 key.", { key }, () => reversed(changes, revision)));
   }
-  return html`<${Dialog} danger title="Delete this key?" verb="Delete 1 key" action=${remove}><${Name} of=${key} /><p class="muted">${WAY_BACK}</p><//>`;
+  return html`<${Dialog} danger title="Delete this key?" verb="Delete 1 key" action=${remove}><${Name} of=${key} /><${WayBack} leased=${Boolean(entry.lease)} /><//>`;
 }
 
 /** @param {{prefix: string}} props */
 export function DeletePrefix({ prefix }) {
   const { notify } = useApp();
-  const range = prefixRange(prefix);
-  const counted = useLoad(() => call("kv/range", { ...range, count_only: true }), []);
-  const keys = Number(counted.data?.count ?? 0);
+  const counted = useLoad(() => survey(prefix), []);
+  const { keys = 0, leased, revision: countedRevision = 0 } = counted.data ?? {};
   async function remove() {
-    const { succeeded, header, responses } = await write("kv/txn", {
-      compare: [{ ...range, target: "MOD", result: "LESS", mod_revision: Number(counted.data.header.revision) + 1 }],
-      success: [{ request_delete_range: range }],
-    });
-    if (!succeeded) {
+    const deletion = await deletePrefix(prefix, countedRevision);
+    if (!deletion) {
       counted.reload();
-      throw new Error("Somebody else has written one of these keys. Nothing was deleted. They are counted again.");
+      throw new Error("Somebody else has changed these keys. Nothing was deleted. They are counted again.");
     }
-    const deleted = Number(responses[0].response_delete_range.deleted ?? 0);
-    const revision = Number(header.revision);
+    const { keys, revision } = deletion;
     /** @param {import("./plan.js").Check} check */
     async function wayBack(check) {
       const entries = await stateAt({ prefix }, revision - 1, check);
@@ -48,12 +49,27 @@ export function DeletePrefix({ prefix }) {
         revision,
       );
     }
-    notify(
-      deleted ? undoable(`Deleted ${count(deleted, "key")}.`, { prefix }, wayBack) : "The keys were deleted already.",
-    );
+    notify(undoable(`Deleted ${count(keys, "key")}.`, { prefix }, wayBack));
   }
   return html`<${Dialog} danger title="Delete all keys with this prefix?" verb=${keys > 0 && `Delete ${count(keys, "key")}`} action=${remove}>
     <${Name} of=${prefix} />
-    ${loaded(counted, () => html`<p class="muted">${keys ? `This includes the keys in all folders below. ${WAY_BACK}` : "There are no such keys."}</p>`)}
+    ${loaded(counted, () =>
+      keys
+        ? html`<p class="muted">This includes the keys in all folders below.</p><${WayBack} leased=${leased} />`
+        : html`<p class="muted">There are no such keys.</p>`,
+    )}
   <//>`;
+}
+
+/** @param {string} prefix */
+async function survey(prefix) {
+  const range = prefixRange(prefix);
+  const counting = [{ request_range: { ...range, count_only: true } }];
+  const compare = [{ ...range, target: "LEASE", lease: 0 }];
+  const { succeeded, header, responses } = await call("kv/txn", { compare, success: counting, failure: counting });
+  return {
+    keys: Number(responses[0].response_range.count ?? 0),
+    leased: !succeeded,
+    revision: Number(header.revision),
+  };
 }

@@ -16,7 +16,9 @@ function comparable(values) {
   const formats = values.filter(Boolean).map(formatOf);
   if (formats.includes("Hex")) return values.map(hexDump);
   const texts = values.map((value) => asText(value) ?? "");
-  const indented = formats.every((format) => format === "JSON") ? texts.map(indentJson) : texts;
+  // Indenting would hide a change of the line ends.
+  const indents = formats.every((format) => format === "JSON") && texts[0].includes("\r") === texts[1].includes("\r");
+  const indented = indents ? texts.map(indentJson) : texts;
   return indented[0] === indented[1] ? texts : indented;
 }
 
@@ -25,7 +27,7 @@ function block({ value, added, removed }) {
   const lines = value
     .replace(/\n$/, "")
     .split("\n")
-    .map((line) => `${added ? "+" : removed ? "-" : " "} ${line}`);
+    .map((line) => `${added ? "+" : removed ? "-" : " "} ${line.replaceAll("\r", "␍")}`);
   const kept = added || removed ? CHANGED_LINES : CONTEXT_LINES;
   const hidden = lines.length - 2 * kept;
   if (hidden > 1) lines.splice(kept, hidden, `  … ${count(hidden, "line")} …`);
@@ -41,7 +43,9 @@ const LineDiff = ({ before, after }) =>
       { value: old, removed: true },
       { value: next, added: true },
     ];
-    return html`<pre class="diff">${parts.map(block)}</pre>`;
+    const lastLineEnd = before && after && before.endsWith("\n") !== after.endsWith("\n");
+    return html`<pre class="diff">${parts.map(block)}</pre>
+      ${lastLineEnd && html`<p class="muted">The last line ${after.endsWith("\n") ? "gets a" : "loses its"} line end.</p>`}`;
   }, [before, after]);
 
 /**
@@ -70,6 +74,13 @@ export function Diff({ before = "", after = "" }) {
 /** @param {Change} change */
 export const actionOf = ({ before, after }) => (!after ? "delete" : before ? "update" : "create");
 
+/** @param {Omit<Change, "key">} props */
+export function LeaseChange({ before, after }) {
+  if (!before || !after || before.lease === after.lease) return undefined;
+  const change = !after.lease ? "loses its lease" : before.lease ? "gets another lease" : "gets a lease";
+  return html`<span class="badge warning">${change}</span>`;
+}
+
 /**
  * A line that opens to the difference.
  * @param {{change: Change, action?: ReturnType<typeof actionOf>, expanded?: boolean, footer?: Markup, children: Markup}} props
@@ -77,7 +88,7 @@ export const actionOf = ({ before, after }) => (!after ? "delete" : before ? "up
 export function ChangeRow({ change, action = actionOf(change), expanded = false, footer, children }) {
   const [open, setOpen] = useState(expanded);
   return html`<details open=${open} onToggle=${(/** @type {EventOf<HTMLDetailsElement>} */ event) => setOpen(event.currentTarget.open)}>
-    <summary class="row"><span class="badge action ${{ create: "good", update: "info", delete: "error" }[action]}">${action}</span>${children}</summary>
+    <summary class="row"><span class="badge action ${{ create: "good", update: "info", delete: "error" }[action]}">${action}</span>${action === "update" && html`<${LeaseChange} ...${change} />`}${children}</summary>
     ${open && html`<div class="stack tight"><${Diff} before=${change.before?.value} after=${change.after?.value} />${footer}</div>`}
   </details>`;
 }

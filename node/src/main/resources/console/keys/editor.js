@@ -1,11 +1,13 @@
 import * as api from "../shared/api.js";
 import { asText, encode, parseHex, parseKey, showKey, toHex } from "../shared/bytes.js";
 import { useApp } from "../shared/hooks.js";
+import { grantLease, revokeLease } from "../shared/lease-writes.js";
+import { UnknownOutcome, patiently } from "../shared/outcome.js";
 import { html, useState } from "../shared/preact.js";
 import { go } from "../shared/route.js";
-import { call } from "../shared/session.js";
 import { Choice, Dialog, Failure, Field, Name, Notice } from "../shared/widgets.js";
-import { Diff } from "./diff.js";
+import { commit } from "./commit.js";
+import { Diff, LeaseChange } from "./diff.js";
 import { reversed } from "./plan.js";
 import { FORMATS, formatOf, syntaxError } from "./syntax.js";
 import { undoable } from "./undo.js";
@@ -60,13 +62,18 @@ export function Editor({ name, entry }) {
     const mistake = syntaxError(draft.text, draft.format);
     if (mistake) throw new Error(`${mistake} Choose Text to save it as it is.`);
     const value = valueOf(draft);
-    const lease = fields.ttl ? await api.grantLease(Number(fields.ttl)) : (base?.lease ?? "");
+    const lease = fields.ttl ? await grantLease(Number(fields.ttl)) : (base?.lease ?? "");
     const changes = [{ key, before: base, after: { value, lease } }];
-    const revision = await api.commit(changes);
+    // It may have expired already.
+    const dropLease = async () => fields.ttl && revokeLease(lease).catch(() => {});
+    const revision = await commit(changes).catch(async (error) => {
+      if (!(error instanceof UnknownOutcome)) await dropLease();
+      throw error;
+    });
     if (!revision) {
-      if (fields.ttl) await call("lease/revoke", { ID: lease });
+      await dropLease();
       if (!entry) throw new Error("This key exists already. Nothing was saved.");
-      const current = await api.entryAt(key, 0);
+      const current = await patiently(() => api.entryAt(key, 0));
       setBase(current);
       throw new Error(`Somebody else has ${current ? "changed" : "deleted"} this key. Nothing was saved.`);
     }
@@ -85,6 +92,6 @@ export function Editor({ name, entry }) {
     <textarea aria-label="Value" rows=${conflict || !entry ? 8 : 14} spellcheck=${false} autofocus=${Boolean(entry)} value=${draft.text}
       onInput=${(/** @type {EventOf<HTMLTextAreaElement>} */ event) => setDraft({ ...draft, text: event.currentTarget.value })} />
     ${entry?.lease && !base?.lease && html`<${Notice} level="warning" title="The key has lost its lease">If you write it now, it never expires.<//>`}
-    ${conflict && html`<h2>What has changed since you began</h2><div class="list" tabindex="0"><${Diff} before=${entry?.value} after=${base?.value} /></div>`}
+    ${conflict && html`<h2>What has changed since you began <${LeaseChange} before=${entry} after=${base} /></h2><div class="list" tabindex="0"><${Diff} before=${entry?.value} after=${base?.value} /></div>`}
   <//>`;
 }

@@ -1,6 +1,6 @@
 // The file of an export, as docs/export.md describes it. The command line writes the same bytes.
 import { decode, encode } from "../shared/bytes.js";
-import { leaseId } from "../shared/format.js";
+import { leaseId, parseLeaseId } from "../shared/format.js";
 import { MAX_STATE_BYTES, TOO_MUCH, memoryBytes } from "./plan.js";
 
 /** @import {Content} from "../shared/api.js" */
@@ -97,9 +97,10 @@ class Line {
 
   takeEntry() {
     const [key, value, lease = "0"] = [this.takeBytes("key"), this.takeBytes("value"), this.take("lease")];
-    if (!/^[\da-f]{1,16}$/i.test(lease)) throw this.mistake("The lease must have up to 16 hexadecimal digits.");
+    const id = parseLeaseId(lease);
+    if (id === undefined) throw this.mistake("The lease must have up to 16 hexadecimal digits.");
     if (this.fields.size) throw this.mistake("It must have only one key, one value, and a lease.");
-    return { key, value, lease: String(BigInt.asIntN(64, BigInt(`0x${lease}`)) || "") };
+    return { key, value, lease: id === "0" ? "" : id };
   }
 }
 

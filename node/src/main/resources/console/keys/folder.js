@@ -1,7 +1,7 @@
 import * as api from "../shared/api.js";
 import { folderOf, parseKey, showKey } from "../shared/bytes.js";
 import { useApp, useLoad, useSubmit } from "../shared/hooks.js";
-import { html } from "../shared/preact.js";
+import { html, useState } from "../shared/preact.js";
 import { go, link } from "../shared/route.js";
 import { Crumbs, Empty, Name, Pager, loaded } from "../shared/widgets.js";
 import { DeletePrefix } from "./deletion.js";
@@ -20,7 +20,8 @@ export function FolderView({ route: { prefix, search, from, at } }) {
       const options = { revision: at, limit: PAGE_ENTRIES };
       let found = await api.folder(prefix, { ...options, from });
       while (found.next && !found.entries.length) found = await api.folder(prefix, { ...options, from: found.next });
-      return found;
+      const isEmpty = !from && !search && !found.entries.length;
+      return { ...found, searched: isEmpty ? await folderWithKeys(prefix, at) : folderOf(prefix) };
     },
     [],
     at || search ? 0 : 1000,
@@ -29,14 +30,21 @@ export function FolderView({ route: { prefix, search, from, at } }) {
   const hasKeys = Boolean(from || page.data?.entries.length);
   const folder = folderOf(prefix);
   const name = prefix.slice(folder.length);
-  const find = useSubmit((fields) => go("keys", { prefix: parseKey(fields.prefix), at }));
+  // The same text leaves the address as it is, but must search again.
+  const [searches, setSearches] = useState(0);
+  const find = useSubmit((fields) => {
+    setSearches(searches + 1);
+    go("keys", { prefix: parseKey(fields.prefix), at });
+  });
 
-  /** @param {{entries: api.Entry[], next: string}} page */
-  function content({ entries, next }) {
+  /** @param {{entries: api.Entry[], next: string, searched: string}} page */
+  function content({ entries, next, searched }) {
+    const text = prefix.slice(searched.length);
     if (search) return html`<${Search} folder=${prefix} search=${search} from=${from} at=${at} />`;
-    if (name && !hasKeys) return html`<${Search} folder=${folder} search=${name} from="" at=${at} />`;
+    if (name && !hasKeys)
+      return html`<${Search} key="${searches} ${searched}" folder=${searched} search=${text} from="" at=${at} />`;
     return html`
-      ${name && html`<p><a href=${link("keys", { prefix: folder, search: name, at })}>Search the folders for <${Name} of=${name} /></a></p>`}
+      ${text && html`<p><a href=${link("keys", { prefix: searched, search: text, at })}>Search the folders for <${Name} of=${text} /></a></p>`}
       ${
         entries.length
           ? html`<${Listing} entries=${entries} folder=${folder} at=${at} />`
@@ -50,7 +58,7 @@ export function FolderView({ route: { prefix, search, from, at } }) {
     <a class="button" href=${link("usage", { prefix })}>Usage</a>
     <button data-key="h" onClick=${() => open(html`<${FolderHistory} prefix=${prefix} writable=${writable} />`)}>History</button>
     ${hasKeys && prefixReadable && html`<button onClick=${() => open(html`<${ExportDialog} prefix=${prefix} at=${at} />`)}>Export</button>`}
-    ${!at && partlyWritable && html`<button onClick=${() => open(html`<${ImportDialog} />`)}>Import</button>`}
+    ${!at && partlyWritable && html`<button onClick=${() => open(html`<${ImportDialog} folder=${folder} />`)}>Import</button>`}
     ${!at && hasKeys && writable && prefix && html`<button class="danger" onClick=${() => open(html`<${DeletePrefix} prefix=${prefix} />`)}>Delete all</button>`}
     ${!at && partlyWritable && html`<button class="primary" data-key="n" onClick=${() => open(html`<${Editor} name=${prefix} />`)}>New key</button>`}`;
   return html`
@@ -63,4 +71,16 @@ export function FolderView({ route: { prefix, search, from, at } }) {
     </div>
     <${PastNotice} scope=${{ prefix }} at=${at} timeMillis=${page.data?.timeMillis} writable=${writable && !search} />
     ${loaded(page, content)}`;
+}
+
+/**
+ * The deepest folder above a prefix that has keys.
+ * @param {string} prefix @param {number} revision
+ */
+async function folderWithKeys(prefix, revision) {
+  for (let folder = folderOf(prefix.slice(0, -1)); folder; folder = folderOf(folder.slice(0, -1))) {
+    const { entries, next } = await api.folder(folder, { revision, limit: 1 });
+    if (entries.length || next) return folder;
+  }
+  return "";
 }

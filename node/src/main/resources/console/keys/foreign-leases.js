@@ -1,7 +1,8 @@
 // To renew a lease, its holder needs the right to write all its keys. So a key from elsewhere would take the lease away.
 import * as api from "../shared/api.js";
+import { CallError, call, waitAsAsked } from "../shared/session.js";
 
-/** @import {Check, Step} from "./plan.js" */
+/** @import {Check, Leases, Step} from "./plan.js" */
 
 /**
  * Whether a lease has keys of a tenant that has no key with a prefix.
@@ -27,3 +28,32 @@ export async function foreignLeases(steps, prefix, moved, check) {
   }
   return leases;
 }
+
+/**
+ * The leases of the steps that have ended, and those that the user may not give to a key.
+ * @param {Step[]} steps @param {boolean} root @param {Check} check @returns {Promise<Leases>}
+ */
+export async function unusableLeases(steps, root, check) {
+  /** @type {Leases} */
+  const leases = { ended: new Set(), foreign: new Set() };
+  for (const [lease, key] of new Map(steps.map(({ key, after }) => [after?.lease, key]))) {
+    check();
+    if (!lease) continue;
+    if ((await api.secondsLeft(lease)) < 0) leases.ended.add(lease);
+    else if (!root && !(await mayAttach(key, lease))) leases.foreign.add(lease);
+  }
+  return leases;
+}
+
+/**
+ * A member checks the rights for both branches of a transaction. Without comparisons, the second one never runs.
+ * @param {string} key @param {string} lease @returns {Promise<boolean>}
+ */
+const mayAttach = (key, lease) =>
+  call("kv/txn", { failure: [{ request_put: { key: btoa(key), lease } }] }).then(
+    () => true,
+    (error) => {
+      if (!(error instanceof CallError) || error.unanswered) throw error;
+      return error.tooFast ? waitAsAsked(error).then(() => mayAttach(key, lease)) : !error.denied;
+    },
+  );

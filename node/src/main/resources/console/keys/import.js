@@ -9,7 +9,8 @@ import { foreignLeases } from "./foreign-leases.js";
 import { stepsTo } from "./plan.js";
 import { preview } from "./undo.js";
 
-export function ImportDialog() {
+/** @param {{folder: string}} props the one that is open */
+export function ImportDialog({ folder }) {
   const { open } = useApp();
   const [chosen, choose] = useState(/** @type {File | undefined} */ (undefined));
   const state = useLoad(
@@ -52,7 +53,7 @@ export function ImportDialog() {
           file &&
           html`
       <p>The file has ${count(file.entries.length, "key")}.</p>
-      <${Field} label="Prefix" class="name" name="prefix" defaultValue=${showKey(file.prefix)} hint="Another prefix replaces that of the file in all its keys." />
+      <${Field} label="Prefix" class="name" name="prefix" defaultValue=${showKey(file.prefix.startsWith(folder) ? file.prefix : folder)} hint=${`It replaces the prefix of the file, "${showKey(file.prefix)}", in all its keys.`} />
       <label class="row"><input type="checkbox" name="prune" />Delete the keys with the prefix that the file lacks</label>`,
       )
     }

@@ -68,7 +68,7 @@ export function KeyView({ route: { key, at } }) {
               Written: time(entry.timeMillis),
               Author: html`<${Author} of=${entry.author} />`,
               Lease: entry.lease
-                ? html`<a href=${link("leases", { from: entry.lease })}>${leaseId(entry.lease)}</a>`
+                ? html`<a href=${link("leases", { search: leaseId(entry.lease) })}>${leaseId(entry.lease)}</a>`
                 : "none",
             }} /><${Value} value=${entry.value} />`
           : html`<${Empty} title="This key does not exist">${versions.length ? "It was deleted. Its history is below." : "The history has no version of it."}<//>`

@@ -23,7 +23,8 @@ export function FolderHistory({ prefix, writable }) {
   /** @param {Record<string, string>} fields */
   async function show(fields) {
     if (!fields.revision === !fields.time) throw new Error("Give either a revision or a time.");
-    go("keys", { prefix, at: Number(fields.revision) || (await api.revisionAt(Date.parse(fields.time))) });
+    // Times are shown in seconds, so one stands for the end of its second.
+    go("keys", { prefix, at: Number(fields.revision) || (await api.revisionAt(Date.parse(fields.time) + 999)) });
   }
   return html`<${Dialog} wide title=${html`History of ${prefix ? html`<${Name} of=${prefix} />` : "all keys"}`} verb="Show" action=${show}>
     <div class="columns">

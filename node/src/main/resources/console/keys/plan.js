@@ -5,6 +5,7 @@ import * as api from "../shared/api.js";
 /** @typedef {api.Change & {seenRevision: number}} Step at that revision, the key was as it is in `before` */
 /** @typedef {{key: string, reason: string}} Skip */
 /** @typedef {{steps: Step[], skips: Skip[], foreignLeases?: Set<string>}} Plan */
+/** @typedef {{ended: Set<string>, foreign: Set<string>}} Leases those that a key cannot get */
 /** @typedef {() => void} Check throws if nobody waits any more */
 
 /** What the browser keeps of one state. */
@@ -51,7 +52,7 @@ export async function stateAt(scope, revision, check) {
  * @param {Scope} scope @param {api.Content[]} target @param {Check} check @returns {Promise<Step[]>}
  */
 export async function stepsTo(scope, target, check) {
-  const { revision } = await api.folder(nameOf(scope), { limit: 1 });
+  const revision = await api.currentRevision(nameOf(scope));
   const [now, wanted] = [await stateAt(scope, revision, check), target].map(
     (entries) => new Map(entries.map((entry) => [entry.key, entry])),
   );
@@ -88,44 +89,32 @@ export async function withoutLaterChanges(steps, limits, check) {
     check();
     const changed = await api.changedAmong(batch);
     plan.steps.push(...batch.filter(({ key }) => !changed.has(key)));
-    plan.skips.push(...[...changed].map((key) => ({ key, reason: "written again since then" })));
+    plan.skips.push(...[...changed.keys()].map((key) => ({ key, reason: "written again since then" })));
   }
   return plan;
 }
 
-/** @param {Step[]} steps @param {Check} check */
-export async function endedLeases(steps, check) {
-  /** @type {Set<string | undefined>} */
-  const ended = new Set();
-  for (const lease of new Set(steps.map((step) => step.after?.lease))) {
-    check();
-    if (lease && (await api.secondsLeft(lease)) < 0) ended.add(lease);
-  }
-  return ended;
-}
-
 /**
  * Why a key cannot get its lease; undefined if it can.
- * @param {Step} step @param {Plan} plan @param {Set<string | undefined>} ended leases
+ * @param {Step} step @param {Leases} leases
  */
-export function leaseObstacle({ before, after }, { foreignLeases }, ended) {
-  if (ended.has(after?.lease)) return "lease ended";
-  return after && after.lease !== before?.lease && foreignLeases?.has(after.lease)
-    ? "lease of another prefix"
-    : undefined;
+export function leaseObstacle({ before, after }, { ended, foreign }) {
+  if (!after) return undefined;
+  if (ended.has(after.lease)) return "lease ended";
+  return after.lease !== before?.lease && foreign.has(after.lease) ? "lease of another prefix" : undefined;
 }
 
 /**
  * Keeps the steps that can be written, in the order of their keys.
- * @param {Plan} plan @param {Set<string | undefined>} ended leases
+ * @param {Plan} plan @param {Leases} leases
  * @param {boolean} detach whether a key that cannot get its lease is written without one @param {api.Overview} limits @returns {Plan}
  */
-export function writable(plan, ended, detach, { maxRequestBytes }) {
+export function writable(plan, leases, detach, { maxRequestBytes }) {
   const steps = [];
   const skips = [...plan.skips];
   for (const step of plan.steps.toSorted((a, b) => (a.key < b.key ? -1 : 1))) {
     const { key, after } = step;
-    const reason = leaseObstacle(step, plan, ended);
+    const reason = leaseObstacle(step, leases);
     if (requestBytes(step) > maxRequestBytes) skips.push({ key, reason: "too large for --max-request-bytes" });
     else if (!after || !reason) steps.push(step);
     else if (detach) steps.push({ ...step, after: { ...after, lease: "" } });

@@ -1,11 +1,12 @@
 import * as api from "../shared/api.js";
 import { count, number } from "../shared/format.js";
 import { useApp, useLoad } from "../shared/hooks.js";
-import { html, useMemo, useState } from "../shared/preact.js";
+import { html, useMemo, useRef, useState } from "../shared/preact.js";
 import { go } from "../shared/route.js";
 import { Dialog, Name, Notice, loaded } from "../shared/widgets.js";
 import { ChangeRow, actionOf } from "./diff.js";
-import { endedLeases, leaseObstacle, transactions, writable } from "./plan.js";
+import { unusableLeases } from "./foreign-leases.js";
+import { leaseObstacle, transactions, writable } from "./plan.js";
 import { lackOfRoom, limitedTenants, shrinkingFirst } from "./room.js";
 import { Writer } from "./writer.js";
 
@@ -22,18 +23,24 @@ export function Preview({ title, scope, load, report, undo }) {
   const { overview, notify } = useApp();
   const [detach, setDetach] = useState(false);
   const [writtenKeys, setWrittenKeys] = useState(0);
-  const [conflicts, setConflicts] = useState(/** @type {Skip[]} */ ([]));
+  const [{ conflicts, doubts }, setLeft] = useState(
+    /** @type {Record<string, Skip[]>} */ ({ conflicts: [], doubts: [] }),
+  );
+  // Of all attempts, by key.
+  const wayBack = useRef(/** @type {Map<string, Step>} */ (new Map())).current;
   const preview = useLoad(async (/** @type {(partial: undefined) => void} */ progress) => {
     const check = () => progress(undefined);
     check();
     const plan = await load(check);
-    const ended = await endedLeases(plan.steps, check);
+    const leases = await unusableLeases(plan.steps, overview.root, check);
+    plan.foreignLeases?.forEach((lease) => leases.foreign.add(lease));
     const tenants = limitedTenants(await api.tenants(), plan.steps);
-    return { plan, ended, tenants, endedKeys: plan.steps.filter((step) => leaseObstacle(step, plan, ended)).length };
+    return { plan, leases, tenants, endedKeys: plan.steps.filter((step) => leaseObstacle(step, leases)).length };
   }, []);
   const { steps, skips, batches, lacks } = useMemo(() => {
-    const { plan = { steps: [], skips: [] }, ended = new Set(), tenants = [] } = preview.data ?? {};
-    const { steps, skips } = writable(plan, ended, detach, overview);
+    if (!preview.data) return { steps: [], skips: [], batches: [], lacks: [] };
+    const { plan, leases, tenants } = preview.data;
+    const { steps, skips } = writable(plan, leases, detach, overview);
     const batches = transactions(steps, overview);
     // One transaction is refused as a whole.
     if (batches.length <= 1 || !tenants.length) return { steps, skips, batches, lacks: [] };
@@ -42,18 +49,24 @@ export function Preview({ title, scope, load, report, undo }) {
   }, [preview.data, detach]);
 
   async function write() {
-    const writer = new Writer(undo);
+    const writer = new Writer(undo, overview.root);
     const failure = await writer.write(batches, setWrittenKeys).then(
       () => writer.conflicts.length > 0 && `${count(writer.conflicts.length, "key")} changed since the preview.`,
       (error) => error.message,
     );
-    if (writer.wayBack.length) notify(report(`Changed ${count(writer.writtenKeys, "key")}.`, writer.wayBack));
+    writer.wayBack.forEach((step) => wayBack.set(step.key, step));
+    const skipped = skips.length ? ` Skipped ${number(skips.length)}.` : "";
+    if (wayBack.size) notify(report(`Changed ${count(wayBack.size, "key")}.${skipped}`, [...wayBack.values()]));
+    else if (!failure) notify("Somebody else has made these changes already.");
     if (!failure) return go("keys", scope);
     setWrittenKeys(0);
-    setConflicts(writer.conflicts);
+    setLeft({ conflicts: writer.conflicts, doubts: writer.doubts });
     preview.reload();
+    const doubt = writer.doubts.length
+      ? ` ${number(writer.doubts.length)} more may have been, which Undo does not revert.`
+      : "";
     throw new Error(
-      `${failure} ${number(writer.writtenKeys)} of ${count(steps.length, "key")} were written. The new preview shows what still differs.`,
+      `${failure} ${number(writer.wayBack.length)} of ${count(steps.length, "key")} were written.${doubt} The new preview shows what still differs.`,
     );
   }
 
@@ -68,7 +81,7 @@ export function Preview({ title, scope, load, report, undo }) {
         data?.endedKeys
           ? html`<label class="row">
         <input type="checkbox" checked=${detach} onChange=${() => setDetach(!detach)} />
-        Also write ${count(data.endedKeys, "key")} whose lease has ended${data.plan.foreignLeases?.size ? " or belongs to another prefix" : ""}. Without a lease, a key never expires.
+        Also write ${count(data.endedKeys, "key")} whose lease has ended${data.leases.foreign.size ? " or belongs to another prefix" : ""}. Without a lease, a key never expires.
       </label>`
           : ""
       }
@@ -82,6 +95,7 @@ export function Preview({ title, scope, load, report, undo }) {
       ${writtenKeys > 0 && html`<progress aria-label="Written keys" value=${writtenKeys} max=${steps.length} />`}`,
     )}
     <${Skips} skips=${conflicts} label="Keys that were left as they are" />
+    <${Skips} skips=${doubts} label="Keys that may have been written" />
   <//>`;
 }
 
@@ -99,7 +113,7 @@ const Steps = ({ steps }) =>
       <div class="card list">
         ${listed.map(
           (step) => html`<${ChangeRow} key=${step.key} change=${step} expanded=${steps.length === 1}>
-          <${Name} of=${step.key} />${step.before?.lease && html`<span class="badge warning">has a live lease</span>`}
+          <${Name} of=${step.key} />${!step.after && step.before?.lease && html`<span class="badge warning">has a live lease</span>`}
         <//>`,
         )}
         ${unlisted(steps)}

@@ -1,67 +1,70 @@
 // Writes the steps of a preview, by the same rules as RestoreWriter of the command line.
 import * as api from "../shared/api.js";
-import { CallError, waitAsAsked } from "../shared/session.js";
-import { differs, endedLeases, reversed } from "./plan.js";
+import { UnknownOutcome, patiently } from "../shared/outcome.js";
+import { CallError } from "../shared/session.js";
+import { commit } from "./commit.js";
+import { unusableLeases } from "./foreign-leases.js";
+import { differs, leaseObstacle, reversed } from "./plan.js";
 
 /** @import {Skip, Step} from "./plan.js" */
 
-/** For a transaction that fails, although none of its keys has changed. */
-const TRIES = 3;
-
 export class Writer {
-  writtenKeys = 0;
   /** @type {Skip[]} */
   conflicts = [];
-  /** Takes back the transactions that were confirmed. @type {Step[]} */
+  /** Takes back the keys that were written. @type {Step[]} */
   wayBack = [];
+  /** The keys of a transaction whose outcome stayed unknown. @type {Skip[]} */
+  doubts = [];
 
-  /** @param {boolean} undo whether the history is to show the writes as one */
-  constructor(undo) {
+  /** @param {boolean} undo whether the history is to show the writes as one @param {boolean} root whether the user is */
+  constructor(undo, root) {
     this.undo = undo;
+    this.root = root;
   }
 
   /** @param {Step[][]} batches each is one transaction @param {(writtenKeys: number) => void} progress */
   async write(batches, progress) {
     for (const batch of batches) {
       await this.#writeBatch(batch, batches.length === 1);
-      progress(this.writtenKeys);
+      progress(this.wayBack.length);
     }
   }
 
   /** @param {Step[]} batch @param {boolean} atomic */
   async #writeBatch(batch, atomic) {
-    let failures = 0;
     while (batch.length && !(atomic && this.conflicts.length)) {
+      let refusal;
       try {
-        const revision = (await deletedAgain(batch)).size ? 0 : await api.commit(batch, this.undo);
+        const isOutdated = async () => (await deletedAgain(batch)).size > 0;
+        const revision = await commit(batch, { undo: this.undo, isOutdated });
         if (revision) {
-          this.writtenKeys += batch.length;
           this.wayBack.push(...reversed(batch, revision));
           return;
         }
       } catch (error) {
-        if (error instanceof CallError && error.tooFast) {
-          await waitAsAsked(error);
-          continue;
-        }
-        const passing = error instanceof CallError && (error.unanswered || error.leaseEnded);
-        if (!passing || ++failures === TRIES) throw error;
+        if (error instanceof UnknownOutcome) this.doubts = batch.map(({ key }) => ({ key, reason: "no answer" }));
+        if (!(error instanceof CallError && (error.leaseEnded || error.denied))) throw error;
+        refusal = error;
       }
-      batch = await this.#stillToWrite(batch);
+      const left = await this.#stillToWrite(batch);
+      if (refusal && left.length === batch.length) throw refusal;
+      batch = left;
     }
   }
 
-  /** @param {Step[]} batch */
+  /** Leaves out the keys that somebody else has made as they should be. @param {Step[]} batch */
   async #stillToWrite(batch) {
-    const [deleted, ended] = await Promise.all([deletedAgain(batch), endedLeases(batch, () => {})]);
+    const keys = batch.map(({ key }) => key);
+    const [entries, deleted, leases] = await patiently(() =>
+      Promise.all([api.entriesAt(keys, 0), deletedAgain(batch), unusableLeases(batch, this.root, () => {})]),
+    );
     const left = [];
-    for (const step of batch) {
+    for (const [i, step] of batch.entries()) {
       const { key, before, after } = step;
-      const current = await api.entryAt(key, 0);
-      if (!differs({ before: current, after })) this.writtenKeys++;
-      else if (current?.revision !== before?.revision || deleted.has(key))
-        this.conflicts.push({ key, reason: "changed since the preview" });
-      else if (ended.has(after?.lease)) this.conflicts.push({ key, reason: "lease ended since the preview" });
+      if (!differs({ before: entries[i], after })) continue;
+      const reason =
+        entries[i]?.revision !== before?.revision || deleted.has(key) ? "changed" : leaseObstacle(step, leases);
+      if (reason) this.conflicts.push({ key, reason: `${reason} since the preview` });
       else left.push(step);
     }
     return left;

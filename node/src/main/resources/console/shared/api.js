@@ -1,5 +1,5 @@
 // Decodes responses. The gateway sends numbers as text, and leaves out all that is 0 or empty. IDs stay text.
-import { call, write } from "./session.js";
+import { call } from "./session.js";
 
 /** @typedef {Awaited<ReturnType<typeof overview>>} Overview */
 /** @typedef {Overview["members"][number]} Member */
@@ -96,8 +96,10 @@ export async function overview() {
           id,
           offsetMillis: number(millis),
         })),
-        holds: list(status.holds).map((hold) => ({
+        holds: [...list(status.holds), ...list(status.expired_holds)].map((hold, i) => ({
           name: text(hold.name),
+          destination: text(status.hold_destinations?.[hold.name]),
+          expired: i >= list(status.holds).length,
           revision: number(hold.revision),
           lagRevisions: number(hold.lag_revisions),
           ageSeconds: number(hold.age_millis) / 1000,
@@ -147,19 +149,26 @@ export async function folder(prefix, options) {
 }
 
 /**
- * Returns the keys that were written or deleted after they were seen.
+ * Returns the keys that were written or deleted after they were seen, each with the revision of its first such change.
  * @param {{key: string, seenRevision: number}[]} seen
  */
 export async function changedAmong(seen) {
   const questions = seen.map(({ key, seenRevision }) => ({ key: btoa(key), after_revision: seenRevision }));
-  return new Set(seen.length ? list((await call("console/changed", { questions })).keys).map(bytes) : []);
+  const json = seen.length ? await call("console/changed", { questions }) : {};
+  return new Map(list(json.keys).map((key, i) => [bytes(key), number(json.revisions?.[i])]));
 }
+
+/** @param {string} key any that the user may read */
+export const currentRevision = async (key) => (await folder(key, { limit: 1 })).revision;
 
 /** @param {string} key @param {number} revision 0 for the current one */
 export const entryAt = async (key, revision) =>
   list((await call("kv/range", { key: btoa(key), revision })).kvs)
     .map(entry)
     .at(0);
+
+/** @param {string[]} keys @param {number} revision 0 for the current one */
+export const entriesAt = (keys, revision) => Promise.all(keys.map((key) => entryAt(key, revision)));
 
 /**
  * The newest versions that are not after a revision.
@@ -268,9 +277,6 @@ export async function usage(prefix, { recentSeconds, descend }, progress) {
   return usageReport(json);
 }
 
-/** @param {number} ttlSeconds */
-export const grantLease = async (ttlSeconds) => text((await call("lease/grant", { TTL: ttlSeconds })).ID);
-
 /**
  * Negative if the lease has ended.
  * @param {string} id
@@ -297,7 +303,13 @@ export async function leases(from) {
 export const names = async (kind) => list((await call(`auth/${kind}/list`))[`${kind}s`]).map(text);
 
 /** @param {string} name */
-export const rolesOf = async (name) => list((await call("auth/user/get", { name })).roles).map(text);
+export async function user(name) {
+  const json = await call("auth/user/get", { name, options: true });
+  return { roles: list(json.roles).map(text), noPassword: Boolean(json.options?.no_password) };
+}
+
+/** @param {string} name */
+export const rolesOf = async (name) => (await user(name)).roles;
 
 /** @param {string} role */
 export const permissions = async (role) =>
@@ -313,20 +325,3 @@ export const permissions = async (role) =>
  * @property {{value: string, lease: string, revision: number}} [before] what the key must still be; none if it must not exist
  * @property {{value: string, lease: string}} [after] none to delete it
  */
-
-/**
- * Makes all changes or none. Returns their revision, or 0 if one of the keys is not as it was before.
- * @param {Change[]} changes @param {boolean} [undo] whether the history is to show them as one
- */
-export async function commit(changes, undo) {
-  const json = await write("kv/txn", {
-    undo,
-    compare: changes.map(({ key, before }) => ({ key: btoa(key), target: "MOD", mod_revision: before?.revision ?? 0 })),
-    success: changes.map(({ key, before, after }) => {
-      if (!after) return { request_delete_range: { key: btoa(key) } };
-      const lease = after.lease && (after.lease === before?.lease ? { ignore_lease: true } : { lease: after.lease });
-      return { request_put: { key: btoa(key), value: btoa(after.value), ...lease } };
-    }),
-  });
-  return json.succeeded ? number(json.header.revision) : 0;
-}

@@ -33,3 +33,10 @@ export const hexId = (decimal) => BigInt.asUintN(64, BigInt(decimal)).toString(1
 
 /** @param {string} decimal */
 export const leaseId = (decimal) => hexId(decimal).padStart(16, "0");
+
+/**
+ * Returns nothing if the text is no ID.
+ * @param {string} hex
+ */
+export const parseLeaseId = (hex) =>
+  /^[\da-f]{1,16}$/i.test(hex) ? String(BigInt.asIntN(64, BigInt(`0x${hex}`))) : undefined;

@@ -2,6 +2,7 @@
 
 const TOKEN = `kelvin token for ${location.pathname}`;
 const TIMEOUT_MILLIS = 30_000;
+const PERMISSION_DENIED = 7;
 const UNAVAILABLE = 14;
 
 /** Fires "change" after a write or a login. */
@@ -23,6 +24,7 @@ export class CallError extends Error {
     const words = text.replace(/^(etcdserver|kelvin): (mvcc: )?/, "");
     super((PLAIN_WORDS[words] ?? words).replace(/^./, (first) => first.toUpperCase()).replace(/\.?$/, "."));
     this.unanswered = code === UNAVAILABLE;
+    this.denied = code === PERMISSION_DENIED;
     this.leaseEnded = words === "requested lease not found";
     this.needsLogin = /user name is empty|invalid auth token|revision of auth store is old/.test(text);
     const [, requests, seconds] = /^tenant \S+ (reads|writes) too fast: .*; try again in (\d+) s$/.exec(words) ?? [];
@@ -131,17 +133,5 @@ async function callAsUser(path, request) {
       throw error;
     });
     return post(path, request, sessionStorage.getItem(TOKEN));
-  }
-}
-
-/** @param {string} path @param {object} request */
-export async function write(path, request) {
-  try {
-    return await call(path, request);
-  } catch (error) {
-    if (error instanceof CallError && error.unanswered) error.message += " The change may have been made nevertheless.";
-    throw error;
-  } finally {
-    changes.dispatchEvent(new Event("change"));
   }
 }

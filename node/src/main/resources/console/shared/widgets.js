@@ -1,5 +1,6 @@
 import { showKey } from "./bytes.js";
 import { useApp, useSubmit } from "./hooks.js";
+import { UnknownOutcome, outages } from "./outcome.js";
 import { html, useLayoutEffect, useRef, useState } from "./preact.js";
 import { link } from "./route.js";
 import { throttling } from "./session.js";
@@ -75,6 +76,22 @@ export function Throttled() {
     return () => ended.abort();
   }, []);
   return reason && html`<${Notice} title="The console goes on more slowly">${reason}<//>`;
+}
+
+/** Says that a write waits for the cluster. */
+function Waiting() {
+  const [outage, setOutage] = useState(/** @type {import("./outcome.js").Outage | null} */ (null));
+  useLayoutEffect(() => {
+    const ended = new AbortController();
+    outages.addEventListener("change", (event) => setOutage(/** @type {CustomEvent} */ (event).detail), ended);
+    return () => ended.abort();
+  }, []);
+  return (
+    outage &&
+    html`<${Notice} level="warning" title=${outage.message} action=${html`<button type="button" onClick=${outage.stop}>Stop waiting</button>`}>
+      The console goes on asking until it knows what was written.
+    <//>`
+  );
 }
 
 export const Loading = ({ text = "Loading…" }) => html`<p class="loading" role="status">${text}</p>`;
@@ -155,10 +172,13 @@ export function useModal() {
 export function Dialog({ title, verb, action, danger, wide, unsaved, continues, children }) {
   const { open } = useApp();
   const { busy, error, submit } = useSubmit(async (fields) => {
-    if (!verb) return;
+    if (!offered) return;
     await action?.(fields);
     if (!continues) open();
   });
+  // Another attempt would take the first one for the write of somebody else.
+  /** @type {string | false | undefined} */
+  const offered = !(error instanceof UnknownOutcome) && verb;
   const dialog = useModal();
   const locked = busy || unsaved;
   useLayoutEffect(() => {
@@ -172,12 +192,15 @@ export function Dialog({ title, verb, action, danger, wide, unsaved, continues, 
     <form class="stack" onSubmit=${submit}>
       <h2 id="dialog-title">${title}</h2>
       ${children}
-      <${Throttled} />
-      <${Failure} error=${error} />
-      <div class="row end">
-        <button type="button" disabled=${busy} onClick=${() => open()}>${verb ? "Cancel" : "Close"}</button>
-        ${verb && html`<button class=${danger ? "primary danger" : "primary"} disabled=${busy} onClick=${ignoreDoubleClick}>${verb}</button>`}
-      </div>
+      <footer class="stack">
+        <${Throttled} />
+        <${Waiting} />
+        <${Failure} error=${error} />
+        <div class="row end">
+          <button type="button" disabled=${busy} onClick=${() => open()}>${offered ? "Cancel" : "Close"}</button>
+          ${offered && html`<button class=${danger ? "primary danger" : "primary"} disabled=${busy} onClick=${ignoreDoubleClick}>${offered}</button>`}
+        </div>
+      </footer>
     </form>
   </dialog>`;
 }

@@ -1,20 +1,32 @@
 import * as api from "../shared/api.js";
-import { count, duration, leaseId } from "../shared/format.js";
-import { useApp, useLoad } from "../shared/hooks.js";
+import { count, duration, leaseId, parseLeaseId } from "../shared/format.js";
+import { useApp, useLoad, useSubmit } from "../shared/hooks.js";
+import { revokeLease } from "../shared/lease-writes.js";
+import { patiently } from "../shared/outcome.js";
 import { html } from "../shared/preact.js";
-import { link } from "../shared/route.js";
-import { write } from "../shared/session.js";
+import { go, link } from "../shared/route.js";
 import { ActionsHead, Bar, Dialog, Empty, KeyLink, Pager, Table, loaded } from "../shared/widgets.js";
 
 const LISTED_KEYS = 1000;
 
 /** @param {{route: import("../shared/route.js").Route}} props */
-export function LeasesView({ route: { from } }) {
+export function LeasesView({ route: { from, search } }) {
   const { overview, open } = useApp();
   // For other users than root, the node goes through all leases.
-  const page = useLoad(() => api.leases(from || "0"), [from], overview.root ? 2000 : 30_000);
+  const page = useLoad(
+    () => (search ? withId(search) : api.leases(from || "0")),
+    [from, search],
+    overview.root ? 2000 : 30_000,
+  );
+  const find = useSubmit((fields) => go("leases", { search: fields.id.trim() }));
+  const none = search ? "No such lease" : "No leases";
   return html`
-    <h1>Leases</h1>
+    <header class="row">
+      <h1 class="grow">Leases</h1>
+      <form role="search" onSubmit=${find.submit}>
+        <input key=${search} class="name" name="id" aria-label="ID of a lease" placeholder="Find an ID" data-key="/" autocomplete="off" defaultValue=${search} />
+      </form>
+    </header>
     ${loaded(
       page,
       ({ leases, next }) => html`
@@ -33,20 +45,36 @@ export function LeasesView({ route: { from } }) {
             </tr>`,
             )}
           <//>`
-          : html`<${Empty} title=${overview.root ? "No leases" : "No leases on keys that you may read"}>A lease deletes its keys when its client stops renewing it.<//>`
+          : html`<${Empty} title=${overview.root ? none : `${none} on keys that you may read`}>A lease deletes its keys when its client stops renewing it.<//>`
       }
       <${Pager} from=${from} next=${next} href=${(/** @type {string} */ from) => link("leases", { from })} />`,
     )}`;
 }
 
+/** @param {string} hex */
+async function withId(hex) {
+  const id = parseLeaseId(hex);
+  if (id === undefined) throw new Error("The ID of a lease has up to 16 hexadecimal digits.");
+  return { leases: (await api.leases(id)).leases.filter((lease) => lease.id === id), next: "" };
+}
+
 /** @param {{id: string, revoking?: boolean}} props */
 function LeaseKeys({ id, revoking }) {
   const state = useLoad(() => api.leaseKeys(id), []);
-  return html`<${Dialog} danger title="Lease ${leaseId(id)}" verb=${revoking && state.data && "Revoke the lease"} action=${() => write("lease/revoke", { ID: id })}>
+  // A revocation can have no condition, so the keys are compared just before it.
+  async function revoke() {
+    const shown = new Set(state.data);
+    if ((await patiently(() => api.leaseKeys(id))).some((key) => !shown.has(key))) {
+      state.reload();
+      throw new Error("The lease has got further keys. It was not revoked. They are listed again.");
+    }
+    await revokeLease(id);
+  }
+  return html`<${Dialog} danger title="Lease ${leaseId(id)}" verb=${revoking && state.data && "Revoke the lease"} action=${revoke}>
     ${loaded(
       state,
       (keys) => html`
-      <p>${revoking ? `This deletes its ${count(keys.length, "key")}. Its client loses the locks that it holds with it.` : `It has ${count(keys.length, "key")}.`}</p>
+      <p>${revoking ? `This deletes all its keys. It has ${count(keys.length, "key")} now. Its client loses the locks that it holds with it.` : `It has ${count(keys.length, "key")}.`}</p>
       <div class="list">
         ${keys.slice(0, LISTED_KEYS).map((key) => html`<div><${KeyLink} to=${key} /></div>`)}
         ${keys.length > LISTED_KEYS && html`<p class="muted">For the others: <code>kelvin lease timetolive --keys ${leaseId(id)}</code></p>`}

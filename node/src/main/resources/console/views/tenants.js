@@ -15,7 +15,7 @@ export function TenantsView() {
           ${tenants.map(
             (tenant) => html`<tr key=${tenant.name}>
             <td>${tenant.name}${tenant.counting && html` <span class="muted">counting…</span>`}</td>
-            <td><a href=${link("keys", { prefix: tenant.prefix })}><${Name} of=${tenant.prefix} /></a></td>
+            <td class="unbroken"><a href=${link("keys", { prefix: tenant.prefix })}><${Name} of=${tenant.prefix} /></a></td>
             <td class="number">${number(tenant.users)}</td>
             <${Quota} ...${tenant.bytes} format=${size} />
             <${Quota} ...${tenant.keys} format=${number} />

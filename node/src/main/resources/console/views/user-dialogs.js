@@ -1,14 +1,28 @@
+import * as api from "../shared/api.js";
 import { parseKey, prefixRange } from "../shared/bytes.js";
+import { patiently, writeOnce } from "../shared/outcome.js";
 import { html } from "../shared/preact.js";
-import { write } from "../shared/session.js";
+import { call } from "../shared/session.js";
 import { Dialog, Field } from "../shared/widgets.js";
 
 /** @type {Record<string, string>} */
 export const ACCESS = { READ: "read", WRITE: "write", READWRITE: "read and write" };
 
-/** @param {string} title @param {string} path @param {(fields: Record<string, string>) => object} request @param {Markup} fields */
-const form = (title, path, request, fields) =>
-  html`<${Dialog} title=${title} verb="Save" action=${(/** @type {Record<string, string>} */ given) => write(`auth/${path}`, request(given))}>${fields}<//>`;
+/**
+ * @param {string} path @param {object} request
+ * @param {() => Promise<boolean>} isMade only for a change that is refused the second time
+ */
+const change = (path, request, isMade = async () => false) => writeOnce(() => call(`auth/${path}`, request), isMade);
+
+/** @param {"user" | "role"} kind @param {string} name */
+const exists = async (kind, name) => (await api.names(kind)).includes(name);
+
+/** @param {string} role @param {{key: string, range_end?: string}} range in base64 */
+const permissionFor = async (role, { key, range_end = "" }) =>
+  (await api.permissions(role)).find((each) => btoa(each.key) === key && btoa(each.end) === range_end);
+
+/** @param {string} title @param {(fields: Record<string, string>) => unknown} action @param {Markup} fields */
+const form = (title, action, fields) => html`<${Dialog} title=${title} verb="Save" action=${action}>${fields}<//>`;
 
 /** @param {string} label @param {string} name @param {string[][]} options each with its value and its text */
 const select = (label, name, options) => html`<label class="field">${label}
@@ -27,13 +41,18 @@ function login({ name, password, repeated }) {
   return { name, password };
 }
 
-export const addUser = () => form("New user", "user/add", login, [nameField(), passwordFields()]);
+export const addUser = () =>
+  form("New user", (fields) => change("user/add", login(fields), () => exists("user", fields.name)), [
+    nameField(),
+    passwordFields(),
+  ]);
 
-export const addRole = () => form("New role", "role/add", (fields) => fields, nameField());
+export const addRole = () =>
+  form("New role", ({ name }) => change("role/add", { name }, () => exists("role", name)), nameField());
 
 /** @param {string} name */
 export const changePassword = (name) =>
-  form(`New password for ${name}`, "user/changepw", (fields) => login({ ...fields, name }), [
+  form(`New password for ${name}`, (fields) => change("user/changepw", login({ ...fields, name })), [
     passwordFields(),
     name === "root" &&
       html`<p class="muted">On Kubernetes, change root's Secret instead. The operator sets the password from it.</p>`,
@@ -43,8 +62,7 @@ export const changePassword = (name) =>
 export const grantRole = (user, roles) =>
   form(
     `Give a role to ${user}`,
-    "user/grant",
-    ({ role }) => ({ user, role }),
+    ({ role }) => change("user/grant", { user, role }),
     select("Role", "role", [["", ""], ...roles.map((role) => [role, role])]),
   );
 
@@ -52,14 +70,13 @@ export const grantRole = (user, roles) =>
 export const grantPermission = (name) =>
   form(
     `Give a permission to ${name}`,
-    "role/grant",
-    ({ permType, scope, key }) => {
+    async ({ permType, scope, key }) => {
       if (!key !== (scope === "all"))
         throw new Error(key ? "For all keys, leave the key empty." : "Give a key or a prefix.");
-      return {
-        name,
-        perm: { permType, ...(scope === "key" ? { key: btoa(parseKey(key)) } : prefixRange(parseKey(key))) },
-      };
+      const range = scope === "key" ? { key: btoa(parseKey(key)) } : prefixRange(parseKey(key));
+      // A grant replaces the permission for the same keys.
+      const { type = permType } = (await patiently(() => permissionFor(name, range))) ?? {};
+      await change("role/grant", { name, perm: { permType: type === permType ? type : "READWRITE", ...range } });
     },
     [
       select("To", "permType", Object.entries(ACCESS)),
@@ -72,11 +89,26 @@ export const grantPermission = (name) =>
     ],
   );
 
-/** @param {string} question @param {string} path @param {object} request */
-export const removal = (
-  question,
-  path,
-  request,
-) => html`<${Dialog} danger title=${question} verb="Remove" action=${() => write(`auth/${path}`, request)}>
-  <p class="muted">Clients lose these rights at once.</p>
-<//>`;
+/** @param {string} question @param {string} path @param {object} request @param {() => Promise<unknown>} find what it removes */
+const removal = (question, path, request, find) =>
+  html`<${Dialog} danger title=${question} verb="Remove" action=${() => change(path, request, async () => !(await find()))}>
+    <p class="muted">Clients lose these rights at once.</p>
+  <//>`;
+
+/** @param {string} name */
+export const removeUser = (name) =>
+  removal(`Remove the user ${name}?`, "user/delete", { name }, () => exists("user", name));
+
+/** @param {string} role */
+export const removeRole = (role) =>
+  removal(`Remove the role ${role}?`, "role/delete", { role }, () => exists("role", role));
+
+/** @param {string} name @param {string} role */
+export const revokeRole = (name, role) =>
+  removal(`Take the role ${role} from ${name}?`, "user/revoke", { name, role }, async () =>
+    (await api.rolesOf(name)).includes(role),
+  );
+
+/** @param {string} role @param {{key: string, range_end: string}} range in base64 */
+export const revokePermission = (role, range) =>
+  removal(`Take this permission from ${role}?`, "role/revoke", { role, ...range }, () => permissionFor(role, range));

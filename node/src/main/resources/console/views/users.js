@@ -60,14 +60,15 @@ export function UsersView() {
 
 /** @param {{name: string, roles: string[]}} props */
 function UserRow({ name, roles }) {
-  const { data: own = [], error } = useLoad(() => api.rolesOf(name), [], INTERVAL_MILLIS);
+  const { data: user, error } = useLoad(() => api.user(name), [], INTERVAL_MILLIS);
+  const own = user?.roles ?? [];
   return html`<tr>
-    <td><b>${showName(name)}</b></td>
+    <td><b>${showName(name)}</b>${user?.noPassword && html`<small>certificate only</small>`}</td>
     <td><div class="row">
       ${error?.message}
       ${own.map(
         (role) => html`<span class="badge">${showName(role)}
-        <${RootButton} aria-label="Take ${role} from ${name}" dialog=${() => dialogs.removal(`Take the role ${role} from ${name}?`, "user/revoke", { name, role })}>×<//>
+        <${RootButton} aria-label="Take ${role} from ${name}" dialog=${() => dialogs.revokeRole(name, role)}>×<//>
       </span>`,
       )}
     </div></td>
@@ -77,8 +78,8 @@ function UserRow({ name, roles }) {
           name,
           roles.filter((role) => !own.includes(role)),
         )}>Add role<//>
-      <${RootButton} dialog=${() => dialogs.changePassword(name)}>Password<//>
-      <${RootButton} class="plain danger" dialog=${() => dialogs.removal(`Remove the user ${name}?`, "user/delete", { name })}>Remove<//>
+      ${user && !user.noPassword && html`<${RootButton} dialog=${() => dialogs.changePassword(name)}>Password<//>`}
+      <${RootButton} class="plain danger" dialog=${() => dialogs.removeUser(name)}>Remove<//>
     </td>
   </tr>`;
 }
@@ -104,13 +105,13 @@ function RoleRow({ role }) {
       ${permissions?.map(
         ({ type, key, end }) => html`<div>
         ${dialogs.ACCESS[type]} ${keysOf(key, end)}${" "}
-        <${RootButton} aria-label="Take this permission" dialog=${() => dialogs.removal(`Take this permission from ${role}?`, "role/revoke", { role, key: btoa(key), range_end: btoa(end) })}>×<//>
+        <${RootButton} aria-label="Take this permission" dialog=${() => dialogs.revokePermission(role, { key: btoa(key), range_end: btoa(end) })}>×<//>
       </div>`,
       )}
     </td>
     <td class="actions">
       <${RootButton} dialog=${() => dialogs.grantPermission(role)}>Add permission<//>
-      <${RootButton} class="plain danger" dialog=${() => dialogs.removal(`Remove the role ${role}?`, "role/delete", { role })}>Remove<//>
+      <${RootButton} class="plain danger" dialog=${() => dialogs.removeRole(role)}>Remove<//>
     </td>
   </tr>`;
 }

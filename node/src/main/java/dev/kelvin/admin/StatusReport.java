@@ -127,7 +127,10 @@ public final class StatusReport {
         .setStandbyLagMillis(Standbys.lagMillis(journal, System.currentTimeMillis()))
         .setUnstored(Standbys.hasUnstoredChanges(journal, said.getRevision()));
     var holds = HoldReport.of(group.store(), System.currentTimeMillis());
-    said.addAllHolds(holds.holds()).setHoldsSuspended(holds.suspended());
+    said.addAllHolds(holds.holds())
+        .addAllExpiredHolds(holds.expired())
+        .putAllHoldDestinations(holds.destinations())
+        .setHoldsSuspended(holds.suspended());
     cluster.members().forEach(m -> said.addMembers(AdminMessages.member(m, raft)));
     group
         .store()

@@ -66,14 +66,25 @@ public final class ConsoleRequests {
         request,
         exchange,
         held -> {
-          var work =
-              permitted(held, (catalog, rights) -> catalog.leases(request, rights.readable()));
+          Function<Reader, Outcome> work =
+              reader ->
+                  permitted(
+                          held,
+                          (catalog, rights) ->
+                              catalog.leases(
+                                  request, rights.readable(), tenantName(reader, rights)))
+                      .apply(reader);
           if (requests.access().rights(held.caller()).readable().equals(KeyRanges.ALL)) {
             requests.store(exchange).inPool(Effort.LONG, held, work);
           } else {
             requests.store(exchange).wholeInPool(held, work);
           }
         });
+  }
+
+  private static String tenantName(Reader reader, RequestRights rights) {
+    var tenant = reader.tenants().ofUser(rights.state(), rights.client().user());
+    return tenant == null ? "" : tenant.name();
   }
 
   /** Runs a linearizable read when there is memory for a page. */
@@ -190,6 +201,8 @@ public final class ConsoleRequests {
           .setShortOfSpace(status.getShortOfSpace())
           .putAllClockOffsetsMillis(status.getClockOffsetsMillisMap())
           .addAllHolds(status.getHoldsList())
+          .addAllExpiredHolds(status.getExpiredHoldsList())
+          .putAllHoldDestinations(status.getHoldDestinationsMap())
           .setHoldsSuspended(status.getHoldsSuspended())
           .setLogSize(status.getLogSize())
           .setStandby(status.getStandby())

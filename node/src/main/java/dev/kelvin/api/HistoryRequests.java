@@ -1,5 +1,6 @@
 package dev.kelvin.api;
 
+import com.google.common.base.Ascii;
 import com.google.protobuf.MessageLite;
 import dev.kelvin.api.call.Exchange;
 import dev.kelvin.error.ApiError;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.NullMarked;
 /** Answers the calls for the past of a cluster, as {@link RequestHandler} does those for keys. */
 @NullMarked
 public final class HistoryRequests {
+  /** The store writes its holds with each batch. */
+  private static final int MAX_DESTINATION_CHARS = 256;
+
   /** The longest value of most clusters. A page with a longer one takes more memory afterwards. */
   private static final int USUAL_VALUE_BYTES = 1536 << 10;
 
@@ -145,7 +149,11 @@ public final class HistoryRequests {
 
   public void hold(HoldRequest request, Exchange exchange) {
     var payload =
-        request.toBuilder().setTimeMillis(System.currentTimeMillis()).build().toByteArray();
+        request.toBuilder()
+            .setTimeMillis(System.currentTimeMillis())
+            .setDestination(Ascii.truncate(request.getDestination(), MAX_DESTINATION_CHARS, "…"))
+            .build()
+            .toByteArray();
     // No entry of a later format may get into the log of a cluster that has not switched.
     requests.hold(
         payload.length,

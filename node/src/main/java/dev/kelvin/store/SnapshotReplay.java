@@ -75,6 +75,7 @@ public final class SnapshotReplay implements AutoCloseable {
       var copy =
           original.toBuilder()
               .clearHolds()
+              .clearExpiredHolds()
               .setStandby(original.getStandby().toBuilder().clearRole())
               .setMigration(MigrationState.newBuilder().setPhase(MigrationPhase.FOLLOWING))
               .build();

@@ -214,7 +214,11 @@ class ConsoleIT {
     delete("gone/101");
     browser.click("Change 152 keys");
     browser.awaitText("[role=alert]", "150 of 152 keys were written");
-    browser.awaitTexts(".skips:has(+ [role=alert]) .name", "gone/100", "gone/101");
+    assertEquals(
+        true,
+        browser.driver.executeScript(
+            "return document.querySelector('[role=alert]').getBoundingClientRect().bottom < innerHeight"));
+    browser.awaitTexts(".skips:has(+ footer) .name", "gone/100", "gone/101");
     assertEquals(
         IntStream.range(101, 250).mapToObj(i -> i == 101 ? "theirs" : "v" + i).toList(),
         asRoot(node.kv()).range(Feed.range("gone/", "gone/f")).getKvsList().stream()
@@ -293,6 +297,103 @@ class ConsoleIT {
   }
 
   @Test
+  void usageDescendsTwice() {
+    List.of("m/big/pods/a", "m/big/pods/b").forEach(key -> put(key, "v".repeat(5000)));
+    List.of("m/big/x", "m/small").forEach(key -> put(key, "v"));
+    open("usage?prefix=m/");
+    browser.awaitText("tr:has(.bar) a", "m/big/pods/");
+  }
+
+  @Test
+  void aSearchIsRepeatedAndSpansFolders() {
+    put("find/pods/ns-9/Zz-1", "");
+    open("keys");
+    browser.fill("[name=prefix]", "ns-9/Zz" + Keys.ENTER);
+    browser.awaitTexts(ROWS, "find/pods/ns-9/Zz-1");
+    put("find/pods/ns-9/Zz-2", "");
+    browser.type("[name=prefix]", Keys.ENTER);
+    browser.awaitTexts(ROWS, "find/pods/ns-9/Zz-1", "find/pods/ns-9/Zz-2");
+  }
+
+  @Test
+  void changesOfLeasesAndLineEndsAreShownBeforeTheyAreMade() {
+    put("ends/key", "leased\r\n");
+    long first = read(Feed.bytes("ends/key")).getModRevision();
+    putWithLease("ends/key");
+    open("keys?key=ends/key");
+    browser.awaitText("summary", "gets a lease");
+    browser.click("Revision " + first);
+    browser.click("Restore this version");
+    browser.awaitText("dialog summary", "loses its lease");
+    browser.awaitText("dialog .diff", "+ leased␍");
+    browser.awaitText("dialog", "The last line gets a line end");
+    confirm("Cancel");
+
+    browser.click("ends/");
+    browser.click("Delete all");
+    browser.awaitText("dialog", "An undo may not bring back all of this");
+  }
+
+  @Test
+  void theTimeOfAChangeOpensTheStateWithIt() {
+    put("timed/key", "");
+    long revision = read(Feed.bytes("timed/key")).getModRevision();
+    open("keys?key=timed/key");
+    browser.awaitText("summary .muted", ":");
+    var time = browser.texts("summary .muted").getFirst().substring(0, 19).replace(' ', 'T');
+    browser.click("timed/");
+    browser.click("History");
+    browser.awaitText("dialog", "At a time");
+    browser.driver.executeScript(
+        "document.querySelector('[name=time]').value = arguments[0]", time);
+    browser.click("Show");
+    browser.awaitText(".notice", "Revision " + revision + ",");
+  }
+
+  @Test
+  void aCopyAndARevocationNoticeWhatHasChangedSinceTheyWereShown() {
+    put("source", "old");
+    open("keys?key=source");
+    browser.click("Copy");
+    browser.fill("[name=key]", "target");
+    put("source", "new");
+    browser.click("Copy");
+    browser.awaitText("[role=alert]", "Somebody else has changed this key");
+
+    long lease = asRoot(node.leases()).leaseGrant(Feed.grant(0, 600)).getID();
+    open("leases");
+    browser.fill("[name=id]", Long.toHexString(lease) + Keys.ENTER);
+    browser.awaitTexts("tbody code", "%016x".formatted(lease));
+    browser.click("Revoke");
+    browser.awaitText("dialog", "It has 0 keys now");
+    asRoot(node.kv()).put(Feed.put("late", "stays", lease));
+    browser.click("Revoke the lease");
+    browser.awaitText("dialog", "It has 1 key now");
+    assertEquals("stays", read("late"));
+  }
+
+  @Test
+  void aPermissionIsAddedToTheOldOneAndACertificateUserGetsNoPassword() {
+    var kelvin = KelvinCommand.of(node);
+    for (var line :
+        List.of(
+            "role add robot",
+            "role grant-permission robot read robot/ --prefix",
+            "user add robot --no-password")) {
+      kelvin.ok((line + " --user root:secret").split(" ", -1));
+    }
+    open("users");
+    browser.fill("[type=search]", "robot");
+    browser.awaitTexts("tbody small", "certificate only");
+    browser.awaitTexts("tr:has(small) .actions button", "Add role", "Remove");
+    browser.click("Add permission");
+    browser.type("[name=permType]", "w");
+    browser.fill("[name=key]", "robot/");
+    confirm("Save");
+    browser.awaitText("tbody", "read and write the prefix robot/");
+  }
+
+  @Test
   void theConsoleAndTheCommandLineExportTheSameFileAndImportEqualBytes() throws IOException {
     for (var hex :
         List.of(
@@ -356,17 +457,24 @@ class ConsoleIT {
             HoldRequest.newBuilder()
                 .setClusterId(header.getClusterId())
                 .setName("nightly")
+                .setDestination("s3://shop/night")
                 .build());
     put("unsaved", "");
-    browser.awaitText(".backup", "nightlyfollows" + header.getRevision() + "1 revision");
+    browser.awaitText(
+        ".backup", "s3://shop/nightnightlyfollows" + header.getRevision() + "1 revision");
     browser.driver.executeScript(
         """
         const real = fetch;
         window.fetch = async (...request) => {
           const response = await real(...request);
-          return new Response((await response.text()).replace(/"age_millis":"\\d+"/g, '"age_millis":"600000"'), response);
+          const text = (await response.text()).replace(/"age_millis":"\\d+"/g, '"age_millis":"600000"');
+          return new Response(window.expired ? text.replaceAll('"holds"', '"expired_holds"') : text, response);
         }""");
-    browser.awaitText(".notice", "The backup nightly was last heard of 10 min ago");
+    browser.awaitText(".notice", "The backup s3://shop/night was last heard of 10 min ago");
+    browser.driver.executeScript("window.expired = true");
+    browser.awaitText(".notice", "The backup s3://shop/night has stopped");
+    browser.click("Dismiss");
+    browser.awaitText(".notice", "Healthy");
   }
 
   @Test
@@ -599,6 +707,7 @@ class ConsoleIT {
     browser.awaitText("[role=alert]", "No quorum: 1 of 3 voters");
     node.kill();
     browser.awaitText("[role=alert]", "The node does not answer");
+    browser.awaitText(".notice", "The health is unknown");
   }
 
   private static NodeProcess leader() {

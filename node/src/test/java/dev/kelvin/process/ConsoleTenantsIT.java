@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
 
 /** What the console does for tenants, in a real browser. */
 @NullMarked
@@ -161,6 +162,44 @@ class ConsoleTenantsIT {
   }
 
   @Test
+  void anUndoNamesTheKeyWhoseLeaseIsSharedAndBringsTheOthersBack() {
+    addTenant("team", "--max-keys 999");
+    var lease = kelvin("root", "lease grant 600").split(" ", -1)[1];
+    kelvin("root", "put elsewhere up --lease " + lease);
+    kelvin("root", "put team/20-shared up --lease " + lease);
+    long before = putMany("team/", 3);
+    open("#/keys?prefix=team/", "team");
+    browser.click("Delete all");
+    confirm("Delete 301 keys");
+    browser.click("Undo");
+    browser.awaitTexts(".skips p", "team/20-sharedlease of another prefix");
+    confirm("Change 300 keys");
+    browser.awaitText(".toast", "Changed 300 keys. Skipped 1.");
+
+    kelvin("team", "del --prefix team/");
+    kelvin(
+        "team",
+        "undo --yes --prefix team/ --at " + before,
+        "Restored 300 keys",
+        "Skipped 1 key whose lease has ended or belongs to another prefix");
+  }
+
+  @Test
+  void aTenantSeesItsLeaseWithoutKeysAndARefusedSaveLeavesNone() {
+    addTenant("brim", "--max-keys 1");
+    kelvin("brim", "put brim/only value");
+    var lease = kelvin("brim", "lease grant 600").split(" ", -1)[1];
+    open("#/keys?prefix=brim/", "brim");
+    browser.click("New key");
+    browser.fill("[name=key]", "brim/second" + Keys.TAB + "600");
+    browser.click("Save");
+    browser.awaitText("dialog [role=alert]", "brim");
+    confirm("Cancel");
+    browser.click("Leases");
+    browser.awaitTexts("tbody code", lease);
+  }
+
+  @Test
   void neitherACopyNorAnImportTakesATenantsLease() {
     addTenant("holder", "--max-keys 9");
     var lease = kelvin("holder", "lease grant 600").split(" ", -1)[1];
@@ -179,6 +218,11 @@ class ConsoleTenantsIT {
     browser.click("copied/");
     browser.click("Import");
     browser.type("[type=file]", file.toString());
+    browser.awaitText("dialog", "The file has 1 key");
+    assertEquals(
+        "copied/",
+        browser.driver.executeScript(
+            "return document.querySelector('dialog [name=prefix]').value"));
     browser.fill("dialog [name=prefix]", "imported/");
     browser.click("Preview");
     browser.awaitTexts(".skips p", "imported/web-0lease of another prefix");

@@ -321,7 +321,8 @@ class CatalogTest {
     return ask(
         feed,
         LeasePage.class,
-        catalog -> catalog.leases(LeasePageRequest.newBuilder().setFrom(from).build(), readable));
+        catalog ->
+            catalog.leases(LeasePageRequest.newBuilder().setFrom(from).build(), readable, ""));
   }
 
   @Test

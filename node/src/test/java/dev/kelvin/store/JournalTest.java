@@ -235,8 +235,12 @@ class JournalTest {
     mark(3_600_000);
     assertEquals(2, response(ChangesResponse.class, changes(second)).getRecordsCount());
     feed.run(Feed.revoke(5));
+    assertEquals(List.of(), HoldReport.of(store, 0).expired());
     mark(3_600_001);
     assertEquals(GONE, changes(second));
+    assertEquals(3_600_001, HoldReport.of(store, 3_600_001).expired().getFirst().getAgeMillis());
+    hold();
+    assertEquals(List.of(), HoldReport.of(store, 0).expired());
   }
 
   @Test

@@ -113,6 +113,7 @@ final class JournalBatch {
 
   void dropHolds() {
     keep(List.of());
+    state.clearExpiredHolds();
   }
 
   /** Keeps the events after a revision, and the records from now on, for the cluster itself. */
@@ -291,6 +292,7 @@ final class JournalBatch {
 
   /** Replaces the holds, and deletes the records that none of them needs. */
   private void keep(List<HoldRequest> holds) {
+    noteExpired(holds);
     long first = Journals.heldSequence(state) + 1;
     long last = Journals.heldSequence(state.clearHolds().addAllHolds(holds));
     if (last - first >= RANGE_ROWS) {
@@ -302,6 +304,17 @@ final class JournalBatch {
         rows.delete(RowFormat.numbered(RowFormat.JOURNAL, sequence));
       }
     }
+  }
+
+  /** Remembers the backups that lose their holds, so that the console can warn of them. */
+  private void noteExpired(List<HoldRequest> kept) {
+    var expired =
+        Stream.concat(state.getHoldsList().stream(), state.getExpiredHoldsList().stream())
+            .filter(JournalBatch::isOfBackup)
+            .filter(hold -> kept.stream().noneMatch(any -> any.getName().equals(hold.getName())))
+            .limit(MAX_HOLDS)
+            .toList();
+    state.clearExpiredHolds().addAllExpiredHolds(expired);
   }
 
   void migration(MigrationState next, long revision) {

@@ -81,20 +81,25 @@ public final class CatalogRows implements Catalog {
       if (refusal != null) {
         return new Outcome.Failed(refusal);
       }
-      if (readable.contains(question.getKey()) && hasVersionAfter(question.getKey(), revision)) {
-        response.addKeys(question.getKey());
+      var key = question.getKey();
+      long change = readable.contains(key) ? firstChangeAfter(key, revision) : 0;
+      if (change != 0) {
+        response.addKeys(key).addRevisions(change);
       }
     }
     return new Outcome.Done(response.build());
   }
 
-  private boolean hasVersionAfter(ByteString key, long revision) {
+  /** Returns its revision, or 0. */
+  private long firstChangeAfter(ByteString key, long revision) {
     var prefix = RowFormat.historyPrefix(key);
     var end = RowFormat.history(prefix, source.revision() + 1, 0);
     try (var rows = new RowIterator(source, end, true)) {
       rows.iterator.seek(RowFormat.history(prefix, revision + 1, 0));
       RowIterator.check(rows.iterator);
-      return rows.iterator.isValid();
+      return rows.iterator.isValid()
+          ? RowFormat.historyVersion(rows.iterator.key(), rows.iterator.value()).mod()
+          : 0;
     }
   }
 
@@ -144,7 +149,7 @@ public final class CatalogRows implements Catalog {
    * ID.
    */
   @Override
-  public Outcome leases(LeasePageRequest request, KeyRanges readable) {
+  public Outcome leases(LeasePageRequest request, KeyRanges readable, String tenant) {
     var page = LeasePage.newBuilder();
     var attached = new LeaseRows(source);
     boolean all = readable.equals(KeyRanges.ALL);
@@ -157,7 +162,7 @@ public final class CatalogRows implements Catalog {
           continue;
         }
         var keys = attached.firstKeys(lease.id(), LEASE_KEYS + 1);
-        if (!all && keys.isEmpty()) {
+        if (!all && keys.isEmpty() && (tenant.isEmpty() || !tenant.equals(lease.tenant()))) {
           continue;
         }
         if (page.getLeasesCount() == LEASES) {

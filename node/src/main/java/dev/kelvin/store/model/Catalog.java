@@ -22,6 +22,10 @@ public interface Catalog {
 
   Outcome usage(UsageRequest request, KeyRanges readable, long nowMillis);
 
-  /** Unless all keys are readable, this can read all leases. */
-  Outcome leases(LeasePageRequest request, KeyRanges readable);
+  /**
+   * Unless all keys are readable, this can read all leases.
+   *
+   * @param tenant the one whose leases are listed also without keys; empty for none
+   */
+  Outcome leases(LeasePageRequest request, KeyRanges readable, String tenant);
 }

@@ -155,6 +155,7 @@ public final class Installation {
         journal.toBuilder()
             .setClusterFormat(old.meta().journal().getClusterFormat())
             .clearHolds()
+            .clearExpiredHolds()
             .clearMigration()
             .setCompactsForSpace(old.meta().journal().getCompactsForSpace())
             .setStandby(standby);

@@ -195,6 +195,9 @@ public final class AuthService implements BindableService {
                 return;
               }
               var response = AuthUserGetResponse.newBuilder().setHeader(header());
+              if (request.getOptions()) {
+                response.getOptionsBuilder().setNoPassword(user.getNoPassword());
+              }
               exchange.done(new Outcome.Done(response.addAllRoles(user.getRolesList()).build()));
             });
   }
