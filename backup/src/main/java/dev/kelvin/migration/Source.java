@@ -106,7 +106,7 @@ final class Source {
 
   private long download(Path path) {
     try {
-      return Snapshots.download(Method.SNAPSHOT, path, side.session());
+      return Snapshots.download(Method.SNAPSHOT, path, side.session(), false);
     } catch (FailedException e) {
       throw new TransientException("etcd at " + e.getMessage());
     } catch (IOException e) {

@@ -25,6 +25,7 @@ public final class Commands {
   private static final Option PEER_URLS =
       Option.value("--peer-urls", "URL,...", "Addresses at which other members reach this one.");
 
+  /** As etcdctl has it. */
   static final Command<Action> PUT =
       command(
               "put",
@@ -61,14 +62,27 @@ public final class Commands {
                   "What to sort by. Default: key."),
               CONSISTENCY);
 
-  static final Command<Action> DEL =
+  static final Command<Action> GUARDED_PUT = PUT.with(Slips.EMPTY);
+
+  /** As etcdctl has it. */
+  static final Command<Action> DEL = deletion("KEY [END]").with(PREFIX, FROM_KEY, PREV_KV);
+
+  static final Command<Action> GUARDED_DEL =
+      deletion("[KEY] [END]")
+          .with(
+              Option.flag(PREFIX.name(), "All keys that begin with KEY."),
+              FROM_KEY,
+              Slips.ALL,
+              PREV_KV);
+
+  /** As etcdctl has it. */
+  static final Command<Action> SAVE =
       command(
-              "del",
-              "KEY [END]",
-              Keys::delete,
-              "Deletes a key, or the keys from KEY up to END.",
-              "Exit code 3 if there was no such key.")
-          .with(PREFIX, FROM_KEY, PREV_KV);
+          "save",
+          "FILE",
+          Snapshots::save,
+          "Writes all data to a file.",
+          "To restore it: kelvin server --bootstrap --from-snapshot FILE");
 
   /** The root of all commands. {@code --help} lists them in this order. */
   public static final Command<Action> KELVIN =
@@ -83,9 +97,9 @@ public final class Commands {
               "6 no answer to a write: check the data before you repeat it."),
           Session.OPTIONS,
           List.of(
-              PUT,
+              GUARDED_PUT,
               GET.with(Decoding.options()),
-              DEL,
+              GUARDED_DEL,
               command(
                       "watch",
                       "KEY [END]",
@@ -137,7 +151,7 @@ public final class Commands {
                       "",
                       History::undo,
                       "Puts the keys with a prefix back as they were, after a preview.",
-                      "Needs --prefix and --at. Deletes the keys that were created later.",
+                      "Needs --at, and --prefix or --all. Deletes the keys that were created later.",
                       "Exit code 4 if a key has changed since the preview.")
                   .with(History.AT, Authors.AUTHOR)
                   .with(PrefixRestore.OPTIONS.toArray(Option[]::new)),
@@ -243,12 +257,7 @@ public final class Commands {
               Command.group(
                   "snapshot",
                   "Saves and checks snapshots.",
-                  command(
-                      "save",
-                      "FILE",
-                      Snapshots::save,
-                      "Writes all data to a file.",
-                      "To restore it: kelvin server --bootstrap --from-snapshot FILE"),
+                  SAVE.with(Snapshots.ALLOW_STALE),
                   ofNode("status", "Checks a snapshot file and shows what is in it."),
                   ofNode("convert", "Writes a snapshot file in etcd's format.")),
               Command.group(
@@ -322,6 +331,15 @@ public final class Commands {
   private static Command<Action> command(
       String name, String parameters, Action action, String... help) {
     return Command.of(name, parameters, action, help);
+  }
+
+  private static Command<Action> deletion(String parameters) {
+    return command(
+        "del",
+        parameters,
+        Keys::delete,
+        "Deletes a key, or the keys from KEY up to END.",
+        "Exit code 3 if there was no such key.");
   }
 
   /** Declares a command that the program of the node runs. */

@@ -31,6 +31,7 @@ final class EndedLeases {
   private final boolean detach;
   private final Map<Long, State> states = new HashMap<>();
   private @Nullable List<ByteString> otherTenants;
+  private @Nullable Boolean mayWriteAll;
   private boolean anyForeign;
 
   /**
@@ -74,11 +75,11 @@ final class EndedLeases {
     if (states.size() == MAX_CACHED) {
       clearCache();
     }
-    var state = states.computeIfAbsent(lease, this::lookUp);
+    var state = states.computeIfAbsent(lease, _ -> lookUp(lease, change.key()));
     return state == State.FOREIGN && lease == change.before().getLease() ? State.USABLE : state;
   }
 
-  private State lookUp(long lease) {
+  private State lookUp(long lease, ByteString key) {
     var others = origin == KeyOrigin.FILE ? otherTenants() : List.<ByteString>of();
     var request = LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(!others.isEmpty());
     try {
@@ -89,7 +90,8 @@ final class EndedLeases {
       boolean foreign =
           origin == KeyOrigin.OTHER_PREFIX
               || found.getKeysList().stream()
-                  .anyMatch(key -> others.stream().anyMatch(key::startsWith));
+                  .anyMatch(attached -> others.stream().anyMatch(attached::startsWith))
+              || !mayAttach(key, lease);
       return foreign ? State.FOREIGN : State.USABLE;
     } catch (ServerException e) {
       if (e.code() == ServerException.PERMISSION_DENIED) {
@@ -97,6 +99,20 @@ final class EndedLeases {
       }
       throw e;
     }
+  }
+
+  /** True for a user who may not write the key at all, and only looks at a preview. */
+  private boolean mayAttach(ByteString key, long lease) {
+    var rights = new WriteRights(session);
+    if (mayWriteAll == null) {
+      mayWriteAll = rights.mayWrite(Keys.Range.ofPrefix(ByteString.EMPTY));
+    }
+    return mayWriteAll || rights.mayPut(key, lease) || !rights.mayPut(key, 0);
+  }
+
+  /** Whether a change can be written as it is. */
+  boolean allows(Change change) {
+    return stateOf(change) == State.USABLE;
   }
 
   /** Returns the prefixes of the tenants that have none of the written keys. */

@@ -128,21 +128,14 @@ final class Etcdctl {
                           HEALTH,
                           STATUS,
                           HASH),
-                      Command.group(
-                          "snapshot",
-                          "Saves snapshots.",
-                          command(command(Commands.KELVIN, "snapshot"), "save"))))
+                      Command.group("snapshot", "Saves snapshots.", Commands.SAVE)))
               .toList(),
           null);
 
   private Etcdctl() {}
 
-  private static Command<Action> command(Command<Action> group, String name) {
-    return group.command(name).orElseThrow();
-  }
-
   private static Command<Action> shared(String name) {
-    return command(Commands.KELVIN, name);
+    return Commands.KELVIN.command(name).orElseThrow();
   }
 
   private static Command<Action> changed(

@@ -123,7 +123,7 @@ public final class History {
   }
 
   static int undo(Given given, Session session) throws IOException {
-    var prefix = PrefixRestore.prefix(given);
+    var prefix = PrefixRestore.writtenPrefix(given);
     var restore = new PrefixRestore(given, session, prefix, true, KeyOrigin.HISTORY);
     var user = Authors.wanted(given);
     var range = prefix.prefixRange();

@@ -34,6 +34,9 @@ final class Import {
   private Import() {}
 
   static int run(Given given, Session session) throws IOException {
+    if (given.has(TO_PREFIX.name())) {
+      Slips.checkPrefix(TO_PREFIX.name(), given.text(TO_PREFIX.name()).isEmpty(), given);
+    }
     try (var keys = new SortedKeys()) {
       var filePrefix = read(given, session, keys);
       var prefix =

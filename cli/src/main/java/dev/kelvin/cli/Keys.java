@@ -94,7 +94,9 @@ final class Keys {
   }
 
   static int put(Given given, Session session) throws IOException {
-    var response = session.client().call(Method.PUT, putRequest(given, session));
+    var request = putRequest(given, session);
+    Slips.checkPut(request, given, session);
+    var response = session.client().call(Method.PUT, request);
     if (session.form(Session.Form.PLAIN) == Session.Form.JSON) {
       var json = Json.withHeader(response.getHeader());
       putted(json, response);
@@ -130,6 +132,10 @@ final class Keys {
         throw new UsageException("put needs VALUE");
       }
       request.setValue(ByteString.readFrom(session.in()));
+      if (request.getValue().isEmpty() && !given.flag(Slips.EMPTY.name())) {
+        throw new UsageException(
+            "put needs VALUE, and standard input is empty; an empty value is written as ''");
+      }
     }
     return request.build();
   }
@@ -215,7 +221,9 @@ final class Keys {
   }
 
   static int delete(Given given, Session session) throws IOException {
-    var response = session.client().call(Method.DELETE, deleteRequest(given));
+    var request = deleteRequest(given);
+    Slips.checkDeletion(given, session);
+    var response = session.client().call(Method.DELETE, request);
     switch (session.form(Session.Form.PLAIN)) {
       case JSON -> {
         var json = Json.withHeader(response.getHeader());
@@ -235,7 +243,11 @@ final class Keys {
   }
 
   static DeleteRangeRequest deleteRequest(Given given) {
-    var range = Range.of(given);
+    boolean keyless = given.parameters().isEmpty();
+    if (keyless && !given.flag(Slips.ALL.name())) {
+      throw new UsageException("del needs KEY [END]");
+    }
+    var range = keyless ? Range.ofPrefix(ByteString.EMPTY) : Range.of(given);
     return DeleteRangeRequest.newBuilder()
         .setKey(range.key())
         .setRangeEnd(range.end())

@@ -1,15 +1,10 @@
 package dev.kelvin.cli;
 
-import dev.kelvin.client.Method;
 import dev.kelvin.client.NoEndpointException;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
-import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
-import dev.kelvin.proto.etcdserverpb.RequestOp;
-import dev.kelvin.proto.etcdserverpb.TxnRequest;
-import dev.kelvin.proto.etcdserverpb.TxnResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Predicate;
@@ -23,8 +18,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class PrefixRestore {
   static final Option PREFIX =
-      Option.value(
-          "--prefix", "PREFIX", "The keys that begin with PREFIX. All keys if it is empty.");
+      Option.value("--prefix", "PREFIX", "The keys that begin with PREFIX.");
   private static final Option YES = Option.flag("--yes", "Writes without asking.").or("-y");
   private static final Option DRY_RUN =
       Option.flag("--dry-run", "Lists all changes, and writes nothing.");
@@ -42,7 +36,15 @@ public final class PrefixRestore {
 
   /** The options that a command has to declare. */
   public static final List<Option> OPTIONS =
-      List.of(PREFIX, KeyArgument.ESCAPED, YES, DRY_RUN, PREVIEW_REVISION, DETACH, MAX_TXN_OPS);
+      List.of(
+          PREFIX,
+          Slips.ALL,
+          KeyArgument.ESCAPED,
+          YES,
+          DRY_RUN,
+          PREVIEW_REVISION,
+          DETACH,
+          MAX_TXN_OPS);
 
   private static final int LISTED_KEYS = 20;
 
@@ -67,7 +69,7 @@ public final class PrefixRestore {
    * @throws UsageException if they are wrong
    */
   public PrefixRestore(Given given, Session session) {
-    this(given, session, prefix(given), true, KeyOrigin.FILE);
+    this(given, session, writtenPrefix(given), true, KeyOrigin.FILE);
   }
 
   /**
@@ -96,6 +98,19 @@ public final class PrefixRestore {
       throw new UsageException("give one --prefix PREFIX; for all keys: --prefix ''");
     }
     return KeyArgument.of(given.text(PREFIX.name()), given);
+  }
+
+  /** As {@link #prefix}, for a command that writes. */
+  static KeyArgument writtenPrefix(Given given) {
+    if (!given.has(PREFIX.name())) {
+      if (given.flag(Slips.ALL.name())) {
+        return KeyArgument.of("", given);
+      }
+      throw new UsageException("give one --prefix PREFIX; for all keys: --all");
+    }
+    var prefix = prefix(given);
+    Slips.checkPrefix(PREFIX.name(), prefix.bytes().isEmpty(), given);
+    return prefix;
   }
 
   /**
@@ -189,21 +204,10 @@ public final class PrefixRestore {
 
   /** Refuses a user who would get only part of the way. */
   private void checkPermission() {
-    // A node checks the rights for both branches. Without comparisons, this one never runs.
-    var all = DeleteRangeRequest.newBuilder().setKey(range.key()).setRangeEnd(range.end());
-    var probe =
-        TxnRequest.newBuilder().addFailure(RequestOp.newBuilder().setRequestDeleteRange(all));
-    var repeatable =
-        new Method<TxnRequest, TxnResponse>(Method.TXN.path(), Method.TXN.answer(), true, true);
-    try {
-      session.throttling().call(repeatable, probe.build());
-    } catch (ServerException e) {
-      if (e.code() == ServerException.PERMISSION_DENIED) {
-        throw new FailedException(
-            Exit.FAILURE,
-            "permission denied: the user needs readwrite for the whole prefix; nothing was written");
-      }
-      throw e;
+    if (!new WriteRights(session).mayWrite(range)) {
+      throw new FailedException(
+          Exit.FAILURE,
+          "permission denied: the user needs readwrite for the whole prefix; nothing was written");
     }
   }
 

@@ -45,10 +45,9 @@ final class RestorePreview implements Change.Sink {
       long lease = change.before().getLease();
       boolean leavesLease = lease != 0 && lease != writable.after().getLease();
       inUse += leavesLease ? 1 : 0;
-      list(
-          change.action(),
-          change,
-          leaseEnded ? leases.note(change) : leavesLease ? "has a live lease" : "");
+      boolean getsLease = !change.creates() && lease == 0 && writable.after().getLease() != 0;
+      var note = leavesLease ? "has a live lease" : getsLease ? "gets a lease" : "";
+      list(change.action(), change, leaseEnded ? leases.note(change) : note);
     }
   }
 

@@ -13,7 +13,6 @@ import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -109,6 +108,12 @@ final class RestoreWriter implements Change.Sink {
       boolean large = ApiError.TOO_LARGE.text().equals(e.getMessage());
       if (ApiError.LEASE_NOT_FOUND.text().equals(e.getMessage())) {
         leases.clearCache();
+      } else if (e.code() == ServerException.PERMISSION_DENIED) {
+        // A lease can have got a key from elsewhere since the preview.
+        leases.clearCache();
+        if (batch.stream().allMatch(leases::allows)) {
+          throw e;
+        }
       } else if (large && batch.size() == 1) {
         tooLarge++;
         skip(batch.removeFirst(), "too large for the node's --max-request-bytes");
@@ -135,11 +140,11 @@ final class RestoreWriter implements Change.Sink {
       if (change.deletes()) {
         operation.setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(change.key()));
       } else {
-        operation.setRequestPut(
-            PutRequest.newBuilder()
-                .setKey(change.key())
-                .setValue(change.after().getValue())
-                .setLease(change.after().getLease()));
+        var put = PutRequest.newBuilder().setKey(change.key()).setValue(change.after().getValue());
+        long lease = change.after().getLease();
+        // A key that keeps its lease needs no right to the lease's other keys.
+        boolean keepsLease = lease != 0 && lease == change.before().getLease();
+        operation.setRequestPut(keepsLease ? put.setIgnoreLease(true) : put.setLease(lease));
       }
       txn.addSuccess(operation);
     }
@@ -162,11 +167,11 @@ final class RestoreWriter implements Change.Sink {
           || isDeletedAgain(change)) {
         conflicts++;
         skip(change, "changed since the preview");
-      } else if (leases.writable(change).equals(Optional.of(change))) {
+      } else if (leases.allows(change)) {
         batch.add(change);
       } else {
         conflicts++;
-        skip(change, "lease ended since the preview");
+        skip(change, leases.note(change) + " since the preview");
       }
     }
     if (conflicts > 0 && preview.isAtomic()) {

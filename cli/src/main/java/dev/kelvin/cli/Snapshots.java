@@ -5,6 +5,7 @@ import dev.kelvin.client.HistoryMethods;
 import dev.kelvin.client.Method;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.commandline.Given;
+import dev.kelvin.commandline.Option;
 import dev.kelvin.error.FileErrors;
 import dev.kelvin.proto.etcdserverpb.SnapshotRequest;
 import dev.kelvin.proto.etcdserverpb.SnapshotResponse;
@@ -30,6 +31,11 @@ public final class Snapshots {
   private static final Method<SnapshotRequest, SnapshotResponse> NATIVE =
       new Method<>(HistoryMethods.SNAPSHOT.path(), SnapshotResponse.parser(), true, false);
 
+  static final Option ALLOW_STALE =
+      Option.flag(
+          "--allow-stale",
+          "If no endpoint has a leader, saves the state of one. It can lack acknowledged writes.");
+
   private Snapshots() {}
 
   static int save(Given given, Session session) throws IOException {
@@ -44,7 +50,8 @@ public final class Snapshots {
     part.toFile().deleteOnExit();
     long size;
     try {
-      size = download(session.etcdctl() ? Method.SNAPSHOT : NATIVE, part, session);
+      var method = session.etcdctl() ? Method.SNAPSHOT : NATIVE;
+      size = download(method, part, session, given.flag(ALLOW_STALE.name()));
       move(part, file);
     } catch (IOException e) {
       throw new FailedException(
@@ -60,15 +67,22 @@ public final class Snapshots {
     return Exit.OK;
   }
 
-  /** Asks one endpoint after the other until one has sent the whole snapshot. Returns its size. */
+  /**
+   * Asks one endpoint after the other until one has sent the whole snapshot. Returns its size.
+   *
+   * @param allowStale whether the last endpoint counts if it says that it has no leader
+   */
   public static long download(
-      Method<SnapshotRequest, SnapshotResponse> preferred, Path part, Session session)
+      Method<SnapshotRequest, SnapshotResponse> preferred,
+      Path part,
+      Session session,
+      boolean allowStale)
       throws IOException {
     var method = preferred;
     for (int failed = 1; ; failed++) {
       try (var exchange =
           session.client().open(method, SnapshotRequest.getDefaultInstance(), true)) {
-        return receive(exchange, part, session, failed >= session.endpoints().size());
+        return receive(exchange, part, session, failed >= session.endpoints().size(), allowStale);
       } catch (ServerException e) {
         if (e.code() != ServerException.UNIMPLEMENTED || !method.equals(NATIVE)) {
           throw e;
@@ -106,13 +120,14 @@ public final class Snapshots {
   /**
    * Writes the snapshot to {@code part}, syncs the file, and returns its size in bytes.
    *
-   * @param lastResort whether to take the snapshot of a member without a leader
+   * @param lastResort whether all other endpoints were asked
    */
   private static long receive(
       Exchange<SnapshotRequest, SnapshotResponse> exchange,
       Path part,
       Session session,
-      boolean lastResort)
+      boolean lastResort,
+      boolean allowStale)
       throws IOException, Lost {
     long size = 0;
     long said = System.nanoTime();
@@ -133,7 +148,13 @@ public final class Snapshots {
           if (!lastResort) {
             throw new Lost(text, null);
           }
-          session.say(text + ", so its snapshot can lack acknowledged writes");
+          text += ", so its snapshot can lack acknowledged writes";
+          if (!allowStale) {
+            throw new FailedException(
+                Exit.NO_ENDPOINT,
+                text + "; nothing was saved; to take it anyway, add --allow-stale");
+          }
+          session.say(text);
         }
         response.getBlob().writeTo(out);
         size += response.getBlob().size();

@@ -36,9 +36,9 @@ final class TransactionText {
   /**
    * A request of a transaction.
    *
-   * @param valueOnly whether its answer is shown without keys
+   * @param given the arguments on its line
    */
-  record Operation(RequestOp request, boolean valueOnly) {}
+  record Operation(RequestOp request, Given given) {}
 
   /** A whole transaction. */
   record Transaction(List<Compare> compares, List<Operation> success, List<Operation> failure) {
@@ -164,28 +164,29 @@ final class TransactionText {
    */
   private Operation operation() {
     var words = words(line);
-    var rest = words.subList(1, words.size());
+    var command =
+        switch (words.getFirst()) {
+          case "put" -> Commands.GUARDED_PUT;
+          case "get" -> Commands.GET;
+          case "del" -> Commands.GUARDED_DEL;
+          default ->
+              throw new UsageException(
+                  "unknown request "
+                      + words.getFirst()
+                      + Similar.suggestion(words.getFirst(), List.of("put", "get", "del")));
+        };
+    var given = given(command, words.subList(1, words.size()));
     var op = RequestOp.newBuilder();
-    boolean valueOnly = false;
     try {
-      switch (words.getFirst()) {
-        case "put" -> op.setRequestPut(Keys.putRequest(given(Commands.PUT, rest), null));
-        case "get" -> {
-          var given = given(Commands.GET, rest);
-          op.setRequestRange(Keys.rangeRequest(given));
-          valueOnly = given.flag("--value-only");
-        }
-        case "del" -> op.setRequestDeleteRange(Keys.deleteRequest(given(Commands.DEL, rest)));
-        default ->
-            throw new UsageException(
-                "unknown request "
-                    + words.getFirst()
-                    + Similar.suggestion(words.getFirst(), List.of("put", "get", "del")));
+      switch (command.name()) {
+        case "put" -> op.setRequestPut(Keys.putRequest(given, null));
+        case "get" -> op.setRequestRange(Keys.rangeRequest(given));
+        default -> op.setRequestDeleteRange(Keys.deleteRequest(given));
       }
     } catch (IOException e) {
       throw new UsageException(e.getMessage());
     }
-    return new Operation(op.build(), valueOnly);
+    return new Operation(op.build(), given);
   }
 
   /** Splits a line into its words, which can be in quotes. */

@@ -19,6 +19,7 @@ final class Transactions {
 
   static int run(Given given, Session session) throws IOException {
     var transaction = read(given, session);
+    refuseSlips(transaction, session);
     var response = session.client().call(Method.TXN, transaction.request());
     if (session.form(Session.Form.PLAIN) == Session.Form.JSON) {
       var json = Json.withHeader(response.getHeader());
@@ -28,6 +29,22 @@ final class Transactions {
       show(transaction, response, session);
     }
     return response.getSucceeded() ? Exit.OK : Exit.COMPARE_FAILED;
+  }
+
+  private static void refuseSlips(Transaction transaction, Session session) {
+    if (!session.etcdctl() && transaction.compares().isEmpty() && transaction.success().isEmpty()) {
+      throw new UsageException(
+          "the transaction would do nothing: its input is empty, or begins with two empty lines");
+    }
+    for (var part : List.of(transaction.success(), transaction.failure())) {
+      for (var operation : part) {
+        if (operation.request().hasRequestPut()) {
+          Slips.checkPut(operation.request().getRequestPut(), operation.given(), session);
+        } else if (operation.request().hasRequestDeleteRange()) {
+          Slips.checkDeletion(operation.given(), session);
+        }
+      }
+    }
   }
 
   /** Asks for the three parts with etcdctl's questions, and reads each up to its empty line. */
@@ -86,7 +103,7 @@ final class Transactions {
             session.println(Long.toString(op.getResponseRange().getCount()));
           }
           for (var kv : op.getResponseRange().getKvsList()) {
-            if (!requested.valueOnly()) {
+            if (!requested.given().flag("--value-only")) {
               Keys.line(kv.getKey(), session);
             }
             Keys.line(kv.getValue(), session);

@@ -57,9 +57,22 @@ final class Users {
             .setName(name)
             .setPassword(newPassword(name, given, session))
             .build();
+    if (!session.etcdctl()) {
+      requirePasswordUser(name, session);
+    }
     var response = session.client().call(Method.USER_CHANGE_PASSWORD, request);
     session.done("Password updated", response.getHeader());
     return Exit.OK;
+  }
+
+  /** As in etcd, a member accepts a password for the other users, and forgets it. */
+  private static void requirePasswordUser(String name, Session session) {
+    var request = AuthUserGetRequest.newBuilder().setName(name).setOptions(true).build();
+    if (session.client().call(Method.USER_GET, request).getOptions().getNoPassword()) {
+      throw new FailedException(
+          Exit.FAILURE,
+          name + " was added with --no-password; delete the user, and add it with a password");
+    }
   }
 
   /** Asks twice for a password, or reads it from standard input. */

@@ -175,6 +175,16 @@ public final class Given {
     }
   }
 
+  /** Refuses an option with an empty value. A variable without a value gives one. */
+  public void refuseEmptyValues() {
+    for (var option : known) {
+      if (values(option.name()).contains("")) {
+        throw new UsageException(
+            option.name() + ": must not be empty; for its default, leave the option out");
+      }
+    }
+  }
+
   public boolean has(String option) {
     return values.containsKey(option);
   }

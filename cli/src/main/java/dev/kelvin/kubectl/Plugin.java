@@ -47,7 +47,12 @@ public final class Plugin {
   /** Returns the commands, which call this kubectl. */
   static Command<Action> program(String executable) {
     Function<KubectlAction, Action> bound =
-        action -> (given, session) -> action.run(given, session, Kubectl.of(executable, given));
+        action ->
+            (given, session) -> {
+              // For an empty context or namespace, kubectl would take the current one.
+              given.refuseEmptyValues();
+              return action.run(given, session, Kubectl.of(executable, given));
+            };
     var options = new ArrayList<>(Kubectl.OPTIONS);
     options.add(Option.choice("--output", List.of("json"), "Prints the result as JSON.").or("-o"));
     return new Command<>(

@@ -100,6 +100,13 @@ class PluginTest {
     assertTrue(Tree.parse(out).is("ready"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"--context", "--namespace", "--kubeconfig"})
+  void anEmptyVariableDoesNotLeadToTheCurrentCluster(String option) {
+    run(2, "restart demo " + option + "=");
+    assertHas(err, option + ": must not be empty");
+  }
+
   @Test
   void statusBeginsWithWhatIsWrong() throws IOException {
     answer(

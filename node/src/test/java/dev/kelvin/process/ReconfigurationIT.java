@@ -278,7 +278,12 @@ class ReconfigurationIT {
           "kelvin: 2 of 3 voters answer, a quorum: nothing to recover from",
           () -> survivor.care().recover(recover));
       cluster.nodes.get(2).kill();
-      var saved = KelvinCommand.of(survivor).run("snapshot", "save", dir + "/last.db");
+      var last = dir.resolve("last.db");
+      var refused = KelvinCommand.of(survivor).run("snapshot", "save", last.toString());
+      assertEquals(5, refused.exit(), refused.err());
+      assertFalse(last.toFile().exists());
+      var saved =
+          KelvinCommand.of(survivor).run("snapshot", "save", last.toString(), "--allow-stale");
       assertEquals(0, saved.exit(), saved.err());
       assertTrue(saved.err().contains("its snapshot can lack acknowledged writes"), saved.err());
       StatusResponse after = survivor.care().recover(recover);

@@ -359,8 +359,8 @@ class UndoIT {
     var state = state("lease/");
     kelvin(0, "del --prefix lease/");
     kelvin(0, "lease revoke b");
-    // The first transaction checks the rights, after the preview.
-    try (var proxy = new LossyProxy(node.connect(), "Txn", losesAfter(1, "lease revoke c"))) {
+    // The first two transactions check the rights: for the leases, and after the preview.
+    try (var proxy = new LossyProxy(node.connect(), "Txn", losesAfter(2, "lease revoke c"))) {
       kelvin(
           4,
           "undo -y --endpoints " + proxy.address() + state,
@@ -507,7 +507,7 @@ class UndoIT {
       Kv.put(old, "c", "3");
       kelvin(0, "del a z" + there);
       kelvin(0, "history b" + there, " - ", "delete");
-      var undo = "undo -y --prefix=" + there;
+      var undo = "undo -y --all" + there;
       kelvin(1, undo + " --at " + Instant.now(), "give a revision", "kelvin admin format 2");
       kelvin(1, undo + " --at 4", "--max-txn-ops below 3; nothing was written");
       kelvin(1, undo + " --at 4 --max-txn-ops 1", "Restored 2 keys", "higher --max-request-bytes");

@@ -53,7 +53,7 @@ final class RestoreCommand {
   static int run(Context context) throws IOException {
     var command = new RestoreCommand(context);
     var file = context.options().text(OUTPUT);
-    if (file.isPresent() == context.given().has("--prefix")) {
+    if (file.isPresent() == Stream.of("--prefix", "--all").anyMatch(context.given()::has)) {
       throw new UsageException(
           "give either --output FILE for a new cluster, or --prefix PREFIX for the running one");
     }

@@ -69,6 +69,10 @@ record Conditions(String match, String noneMatch) {
     return json ? "\"" + modRevision + JSON + "\"" : tag(modRevision);
   }
 
+  boolean onlyCreates() {
+    return noneMatch != null && any(noneMatch);
+  }
+
   boolean none() {
     return match == null && noneMatch == null;
   }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.kelvin.api.RequestHandler;
 import dev.kelvin.api.TtlWrites;
 import dev.kelvin.api.call.Exchange;
+import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
@@ -175,8 +176,10 @@ public class KvResource {
   public Uni<Response> put(@Context HttpServerRequest http) {
     var key = key(http, PATH);
     checkBody(http);
-    long ttl = QueryParameters.of(http, "ttl").number("ttl", 1, Long.MAX_VALUE, 0);
+    var query = QueryParameters.of(http, "ttl", "empty");
+    long ttl = query.number("ttl", 1, Long.MAX_VALUE, 0);
     var conditions = Conditions.of(http);
+    boolean guardsValue = !query.flag("empty") && !conditions.onlyCreates();
     var conditional = conditions.none() ? null : new ConditionalWrite(key, conditions);
     return Uni.createFrom()
         .emitter(
@@ -185,13 +188,40 @@ public class KvResource {
                     http,
                     value -> {
                       var put = PutRequest.newBuilder().setKey(key).setValue(value).build();
-                      var done =
+                      var written =
                           conditional == null
                               ? put(http, put, ttl)
                               : put(http, put, ttl, conditional);
+                      var done =
+                          value.isEmpty() && guardsValue
+                              ? unlessKeyHasValue(http, key, written)
+                              : written;
                       done.subscribe().with(answer::complete, answer::fail);
                     },
                     problem -> answer.complete(problem.response())));
+  }
+
+  /**
+   * An empty body is what a failed pipe or an empty variable sends. A client that may not read the
+   * key learns nothing of its value, so its write goes ahead.
+   */
+  private Uni<Response> unlessKeyHasValue(
+      HttpServerRequest http, ByteString key, Uni<Response> write) {
+    var read = RangeRequest.newBuilder().setKey(key).build();
+    return ResourceExchange.ask(
+            http,
+            requests,
+            exchange -> requests.reads().range(read, exchange),
+            outcome ->
+                range(outcome).getKvsList().stream().allMatch(kv -> kv.getValue().isEmpty())
+                    ? null
+                    : Problem.badRequest(
+                            "the body is empty, and the key has a value: to replace it, add empty=true")
+                        .response(),
+            error -> error.equals(ApiError.PERMISSION_DENIED) ? null : Problem.of(error).response())
+        .onItem()
+        .ifNull()
+        .switchTo(write);
   }
 
   private Uni<Response> put(HttpServerRequest http, PutRequest put, long ttl) {
