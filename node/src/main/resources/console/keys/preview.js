@@ -75,7 +75,6 @@ export function Preview({ title, scope, load, report, undo }) {
     ${loaded(
       preview,
       (data) => html`
-      <${Steps} steps=${steps} />
       <${Skips} skips=${skips} label="Keys that are skipped" />
       ${
         data?.endedKeys
@@ -92,6 +91,7 @@ export function Preview({ title, scope, load, report, undo }) {
       <//>`
       }
       ${lacks.map((lack) => html`<${Notice} level="error" title=${lack}>Nothing can be written until root raises the limit.<//>`)}
+      <${Steps} steps=${steps} />
       ${writtenKeys > 0 && html`<progress aria-label="Written keys" value=${writtenKeys} max=${steps.length} />`}`,
     )}
     <${Skips} skips=${conflicts} label="Keys that were left as they are" />

@@ -159,6 +159,11 @@ class ConsoleTenantsIT {
     browser.awaitTexts("dialog .author", "a-long-name");
     var size = browser.driver.findElement(By.cssSelector("dialog .author .name")).getSize();
     assertTrue(size.width > 3 * size.height, size.toString());
+    confirm("Cancel");
+    browser.click("Tenants");
+    browser.awaitTexts("tbody .name", "a-long-name/");
+    size = browser.driver.findElement(By.cssSelector("tbody .name")).getSize();
+    assertTrue(size.width > 3 * size.height, size.toString());
   }
 
   @Test
@@ -182,6 +187,14 @@ class ConsoleTenantsIT {
         "undo --yes --prefix team/ --at " + before,
         "Restored 300 keys",
         "Skipped 1 key whose lease has ended or belongs to another prefix");
+
+    kelvin("root", "del elsewhere");
+    open("#/keys?prefix=team/&at=" + before, "team");
+    browser.click("Restore this state");
+    browser.awaitText("dialog", "1 to create");
+    kelvin("root", "put elsewhere up --lease " + lease);
+    browser.click("Change 1 key");
+    browser.awaitText(".skips", "lease of another prefix since the preview");
   }
 
   @Test
