@@ -1,6 +1,6 @@
-# The operator, from a clone or from the URL of a Git repository: kubectl apply -k 'URL//deploy?ref=TAG'
-# Apply deploy/crds first. It is not listed here, so that kubectl delete -k leaves the clusters.
+# This folder fails on purpose. Up to 0.5.0 it had the CRDs, so Flux and Argo CD would prune them, and with them every
+# cluster, if it rendered without them.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
-- kelvin-operator.yaml
+- apply both deploy/crds and deploy/operator instead of deploy

@@ -113,7 +113,7 @@ final class TenantCommands {
     if (session.call(LIST, TenantListRequest.getDefaultInstance(), LACK).getKeepsAllHistory()) {
       session.out().flush();
       session.say(
-          "nothing compacts this cluster, so the old versions of one tenant can fill the disk of all; start the members with --auto-compaction-retention 1h");
+          "nothing compacts this cluster, so the old versions of one tenant can fill the disk of all; start the members with --auto-compaction-mode space");
     }
     return exit;
   }

@@ -30,7 +30,7 @@ abstract class ChartsChecks {
   @Test
   void thePlainManifestsAreWhatTheChartGives() throws Exception {
     shell.run("scripts/manifests " + directory);
-    for (var file : new String[] {"kelvin-operator.yaml", "crds/kelvin-crds.yaml"}) {
+    for (var file : new String[] {"operator/kelvin-operator.yaml", "crds/kelvin-crds.yaml"}) {
       assertEquals(
           Files.readString(directory.resolve(file)),
           Project.read("deploy/" + file),
@@ -81,11 +81,14 @@ abstract class ChartsChecks {
     var url = "'file://%s//deploy%%s'".formatted(Project.ROOT);
     try {
       shell.run("kubectl apply -k " + url.formatted("/crds"));
-      shell.run("kubectl apply -k " + url.formatted(""));
+      shell.run("kubectl apply -k " + url.formatted("/operator"));
       shell.run("kubectl -n kelvin-system rollout status deployment/kelvin-operator --timeout=2m");
     } finally {
-      shell.run("kubectl delete --ignore-not-found -k " + url.formatted(""));
+      shell.run("kubectl delete --ignore-not-found -k " + url.formatted("/operator"));
     }
+    var whole = shell.attempt("kubectl delete -k " + url.formatted(""));
+    assertTrue(
+        whole.exit() != 0 && whole.output().contains("apply both deploy/crds"), whole.output());
     shell.run("kubectl get crd/kvclusters.kelvin.dev namespace/kelvin-system");
   }
 

@@ -48,7 +48,7 @@ class ChartsTest {
 
   @Test
   void theOperatorsManifestHasNothingWhoseDeletionTakesClustersAlong() {
-    var manifest = Project.read("deploy/kelvin-operator.yaml");
+    var manifest = Project.read("deploy/operator/kelvin-operator.yaml");
     for (var kind : List.of("CustomResourceDefinition", "Namespace")) {
       assertFalse(manifest.contains("\nkind: " + kind), kind);
     }

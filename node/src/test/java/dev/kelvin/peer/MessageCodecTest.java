@@ -63,6 +63,16 @@ class MessageCodecTest {
     assertEquals(List.of(ALL.get(5)), MessageCodec.decode(MessageCodec.encode(2, answer)));
   }
 
+  @Test
+  void onlyFormat4AsksWhatAMemberHasShown() {
+    List<PeerMessage> messages =
+        List.of(
+            new PeerMessage.ExposureRequest(1, 2, -3, 4),
+            new PeerMessage.ExposureResponse(2, 1, -3, Long.MAX_VALUE));
+    assertEquals(messages, MessageCodec.decode(MessageCodec.encode(4, messages)));
+    assertEquals(List.of(), MessageCodec.decode(MessageCodec.encode(3, messages)));
+  }
+
   private static List<PeerMessage> withoutArrays(List<PeerMessage> messages) {
     // Records compare arrays by identity; the one message here that has an array has an empty one.
     return messages.stream()

@@ -1,5 +1,6 @@
 package dev.kelvin.process;
 
+import dev.kelvin.format.RevisionClock;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -150,8 +151,8 @@ class BackupIT {
     try (var restored = new NodeProcess(dir, "r1");
         var joined = new NodeProcess(dir, "r2")) {
       restored.start("--bootstrap", "--from-snapshot", file.toString()).awaitReady();
-      restored.awaitOutput("may wait for events in vain");
-      assertEquals(revision, restored.status().getHeader().getRevision());
+      long next = restored.status().getHeader().getRevision();
+ assertTrue(next > revision + RevisionClock.MIN_SKIP);
       assertEquals(hash(follower, revision), hash(restored, revision));
       var lease =
           restored
@@ -168,7 +169,7 @@ class BackupIT {
       joined.start("--join", restored.peerAddress()).awaitReady();
       Kv.put(restored, "new", "here");
       assertEquals("here", Kv.read(joined, "new"));
-      assertEquals(hash(restored, revision + 1), hash(joined, revision + 1));
+      assertEquals(hash(restored, next + 1), hash(joined, next + 1));
       // Twice is once too often.
       restored.stop();
       restored.start("--bootstrap", "--from-snapshot", file.toString());
@@ -205,7 +206,7 @@ class BackupIT {
           "1000000000",
           "--mark-compacted");
       restored.awaitReady();
-      assertFalse(restored.output().contains("may wait for events in vain"), restored.output());
+      
       assertEquals(revision + 1_000_000_000, restored.status().getHeader().getRevision());
       var old = Kv.range("leased").toBuilder().setRevision(revision).build();
       var refused = assertThrows(StatusRuntimeException.class, () -> restored.kv().range(old));

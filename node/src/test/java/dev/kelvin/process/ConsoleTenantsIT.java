@@ -33,7 +33,7 @@ class ConsoleTenantsIT {
   @BeforeAll
   static void start() {
     browser = new Browser();
-    cluster = LocalCluster.alone(dir);
+    cluster = LocalCluster.alone(dir, "--auto-compaction-retention=0");
     node = cluster.nodes.getFirst();
     Stream.of("user add root:pencil", "auth enable").forEach(line -> kelvin("root", line));
   }

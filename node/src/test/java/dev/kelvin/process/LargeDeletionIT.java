@@ -1,7 +1,5 @@
 package dev.kelvin.process;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,7 +11,9 @@ import dev.kelvin.store.Feed;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -114,7 +114,7 @@ class LargeDeletionIT {
         roundsMeanwhile.incrementAndGet();
       }
       slowestNanos = Math.max(slowestNanos, System.nanoTime() - begun);
- LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
     }
     renewals.cancel("done", null);
     return Duration.ofNanos(slowestNanos);

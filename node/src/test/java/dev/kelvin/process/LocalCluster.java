@@ -24,9 +24,9 @@ final class LocalCluster implements AutoCloseable {
   }
 
   /** One node, the first of what may become more. */
-  static LocalCluster alone(Path directory) {
+  static LocalCluster alone(Path directory, String... options) {
     var cluster = new LocalCluster(directory);
-    cluster.add("n1").start("--bootstrap").awaitReady();
+    cluster.add("n1").start(with(options, "--bootstrap")).awaitReady();
     return cluster;
   }
 

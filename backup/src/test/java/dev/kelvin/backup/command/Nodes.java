@@ -1,6 +1,5 @@
 package dev.kelvin.backup.command;
 
-import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.checker.process.Place;
@@ -11,6 +10,7 @@ import dev.kelvin.client.Method;
 import dev.kelvin.proto.etcdserverpb.CompactionRequest;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
+import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.history.VersionsRequest;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import java.io.IOException;
@@ -61,11 +61,16 @@ final class Nodes implements AutoCloseable {
   }
 
   static RangeRequest.Builder rangeRequest(String key, String end) {
-    return RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setRangeEnd(ByteString.copyFromUtf8(end));
+    return RangeRequest.newBuilder()
+        .setKey(ByteString.copyFromUtf8(key))
+        .setRangeEnd(ByteString.copyFromUtf8(end));
   }
 
   static DeleteRangeRequest deleteRequest(String key, String end) {
-    return DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setRangeEnd(ByteString.copyFromUtf8(end)).build();
+    return DeleteRangeRequest.newBuilder()
+        .setKey(ByteString.copyFromUtf8(key))
+        .setRangeEnd(ByteString.copyFromUtf8(end))
+        .build();
   }
 
   /** Returns the revision. */

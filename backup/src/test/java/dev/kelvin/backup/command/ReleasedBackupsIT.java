@@ -10,11 +10,11 @@ import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.JsonFormat;
 import dev.kelvin.checker.process.FreePorts;
+import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.Credentials;
 import dev.kelvin.client.Endpoint;
 import dev.kelvin.client.Method;
-import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.mvccpb.KeyValue;
@@ -148,7 +148,13 @@ class ReleasedBackupsIT {
       node.awaitPeerPort();
       var promoted =
           standby.runAs(
-              "standby", "promote", "--force", "--yes", "--keep-root-password", "--timeout=30s", login);
+              "standby",
+              "promote",
+              "--force",
+              "--yes",
+              "--keep-root-password",
+              "--timeout=30s",
+              login);
       assertEquals(0, promoted.exit(), promoted.err());
 
       var then = RangeResponse.newBuilder();

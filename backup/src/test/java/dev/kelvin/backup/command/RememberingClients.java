@@ -1,10 +1,5 @@
 package dev.kelvin.backup.command;
 
-import dev.kelvin.proto.etcdserverpb.WatchRequest;
-import dev.kelvin.proto.etcdserverpb.WatchGrpc;
-import dev.kelvin.format.RevisionClock;
-import java.time.Duration;
-import io.grpc.StatusException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -14,11 +9,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.ServerProcess;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.format.RevisionClock;
 import dev.kelvin.proto.etcdserverpb.Compare;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import dev.kelvin.proto.etcdserverpb.WatchGrpc;
+import dev.kelvin.proto.etcdserverpb.WatchRequest;
 import dev.kelvin.proto.mvccpb.KeyValue;
+import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +27,6 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -35,7 +34,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class RememberingClients {
   private static final String PREFIX = "k/";
- private static final String END = "k0";
+  private static final String END = "k0";
   private static final int KEYS = 6;
   private static final int SAMPLES = 12;
 
@@ -132,17 +131,24 @@ final class RememberingClients {
   }
 
   /** A cache that is at a revision either reaches the present, or is told to start again. */
-  private void watch(ServerProcess server, long revision) throws InterruptedException, StatusException {
+  private void watch(ServerProcess server, long revision)
+      throws InterruptedException, StatusException {
     var cache = new HashMap<>(Objects.requireNonNull(seen.get(revision)));
     long present = ancestry.getLast();
-    var stream = WatchGrpc.newBlockingV2Stub(server.kv().getChannel()).withDeadlineAfter(Duration.ofSeconds(30)).watch();
+    var stream =
+        WatchGrpc.newBlockingV2Stub(server.kv().getChannel())
+            .withDeadlineAfter(Duration.ofSeconds(30))
+            .watch();
     try {
       var request = WatchRequest.newBuilder();
-      request.getCreateRequestBuilder().setKey(ByteString.copyFromUtf8(PREFIX)).setRangeEnd(ByteString.copyFromUtf8(END)).setStartRevision(revision + 1);
+      request
+          .getCreateRequestBuilder()
+          .setKey(ByteString.copyFromUtf8(PREFIX))
+          .setRangeEnd(ByteString.copyFromUtf8(END))
+          .setStartRevision(revision + 1);
       stream.write(request.build());
       for (long at = revision; at < present; ) {
-        var response =
-            stream.read();
+        var response = stream.read();
         if (response.getCanceled()) {
           assertTrue(response.getCompactRevision() > revision, response::toString);
           assertFalse(
@@ -159,9 +165,9 @@ final class RememberingClients {
         }
       }
       resumed += present - revision >= RevisionClock.MIN_SKIP ? 1 : 0;
- } finally {
- stream.cancel("done", null);
- }
+    } finally {
+      stream.cancel("done", null);
+    }
   }
 
   private static RangeResponse range(ServerProcess server, long revision) {

@@ -1,14 +1,13 @@
 package dev.kelvin.backup.command;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.kelvin.checker.process.EtcdProcess;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.checker.process.Place;
 import dev.kelvin.checker.process.ServerProcess;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -184,7 +183,9 @@ class RevisionsIT {
       follower.destroyForcibly().waitFor();
     }
     clients.write(primary);
-    kelvin(standby, backup.argumentsOf("standby", "promote", "--force", "--yes").toArray(String[]::new));
+    kelvin(
+        standby,
+        backup.argumentsOf("standby", "promote", "--force", "--yes").toArray(String[]::new));
     clients.wentBackTo(revision, standby);
     return standby;
   }

@@ -42,7 +42,6 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
   /** Whether the keys of the lease that the command has ended are neighbours; null without one. */
   private Boolean leaseOfNeighbours;
 
-
   private ByteString firstKey;
   private ByteString lastKey;
 
@@ -153,9 +152,9 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
    * versions had the same lease, the function needs no lookups.
    */
   ToLongFunction<RowFormat.Event> previousLeases() {
- if (deletedRange) {
- return _ -> 0;
- }
+    if (deletedRange) {
+      return _ -> 0;
+    }
     return previousLeasesDiffer
         ? new LeaseRows(after)::previousLease
         : event -> event.previousMod() == 0 ? 0 : previousLease;
@@ -163,7 +162,8 @@ final class StreamedWrite extends WriteTxn implements AutoCloseable {
 
   /**
    * Adds the changes of the rows of newest versions and of leases' keys to a batch, if two records
-   * can hold them. This is so if the command has only deleted neighbouring keys with the same lease or with none. The end of a lease always removes the rows of its keys so.
+   * can hold them. This is so if the command has only deleted neighbouring keys with the same lease
+   * or with none. The end of a lease always removes the rows of its keys so.
    *
    * @return false if the rows of newest versions are still to be changed
    */

@@ -1,6 +1,5 @@
 package dev.kelvin.store.scan;
 
-import java.util.concurrent.atomic.AtomicLong;
 import com.google.protobuf.ByteString;
 import dev.kelvin.auth.KeyRanges;
 import dev.kelvin.store.model.Change;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -167,8 +167,8 @@ public final class LeaseRows {
    *
    * @return whether no other key lies among them
    */
- public boolean versions(long id, BiConsumer<ByteString, Version> visitor) {
- var seeks = new AtomicLong();
+  public boolean versions(long id, BiConsumer<ByteString, Version> visitor) {
+    var seeks = new AtomicLong();
     try (var newest = source.db().newIterator(source.options())) {
       keys(
           id,
@@ -179,16 +179,16 @@ public final class LeaseRows {
             }
             // Most keys of a lease are neighbours, and a seek takes twenty times as long as a step.
             boolean found = newest.isValid() && Arrays.equals(newest.key(), row);
- if (!found) {
- seeks.incrementAndGet();
- newest.seek(row);
- found = newest.isValid() && Arrays.equals(newest.key(), row);
- }
+            if (!found) {
+              seeks.incrementAndGet();
+              newest.seek(row);
+              found = newest.isValid() && Arrays.equals(newest.key(), row);
+            }
             visitor.accept(key, found ? RowFormat.nowVersion(newest.value()) : null);
           });
       RowIterator.check(newest);
     }
- return seeks.get() <= 1;
+    return seeks.get() <= 1;
   }
 
   /** Lease of the version that an event replaced; 0 for none. */
