@@ -323,6 +323,7 @@ public final class Commands {
               command("migrate", "", null, MigrateCommands.SUMMARY),
               ofNode("admin", "Manages a member, or the cluster through it."),
               ofNode("inspect", "Shows what is in the data directory of a stopped member."),
+              ofNode("revert-import", "Gives an imported data directory back to etcd."),
               ofNode("completion", "Prints a script for command completion in bash or zsh.")),
           null);
 

@@ -14,15 +14,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jboss.logging.Logger;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * The folder {@code member} in a data directory: that of a stopped etcd, or one that {@code etcdutl
  * snapshot restore} has made, be it etcd's or Kelvin's. A node founds its cluster from the database
- * in it, and changes none of these files. Its own data is where {@link MemberFolder} says.
+ * in it, which {@link EtcdLockout} then moves aside. Its own data is where {@link MemberFolder}
+ * says.
  */
 @NullMarked
 public final class EtcdDirectory {
@@ -30,16 +29,19 @@ public final class EtcdDirectory {
   static final String IMPORTED = "imported";
 
   private static final String UNFINISHED = "member.restoring";
-  private static final Logger LOG = Logger.getLogger("kelvin.member");
 
   /** What Kelvin's etcdutl writes in the place of a log. */
   private static final Path ORDER = EtcdFile.DATABASE.resolveSibling("restore");
 
   private static final Pattern ORDER_TEXT =
-      Pattern.compile("members=(\\d{1,9})\nbump=(\\d{1,15})\nid=.*\n(?:cluster=(.*)\n)?");
+      Pattern.compile(
+          "members=(\\d{1,9})\nbump=(\\d{1,15})\nid=.*\n(?:cluster=(.*)\n)?(?:name=(.*)\n)?");
 
   /** Each transaction of etcd changes one of the first two pages. */
   private static final int FINGERPRINT_BYTES = 128 << 10;
+
+  /** A database that waits for its import, and the cluster that it is for. */
+  public record Import(Restoration restoration, EtcdFile.Cluster cluster) {}
 
   private EtcdDirectory() {}
 
@@ -49,7 +51,7 @@ public final class EtcdDirectory {
    * @param unchecked whether a file of etcd may lack a right SHA-256
    */
   public static void restore(
-      Path directory, Restoration from, int members, String initialCluster, boolean unchecked)
+      Path directory, Restoration from, EtcdFile.Cluster cluster, boolean unchecked)
       throws IOException {
     boolean ofEtcd = EtcdSnapshots.is(from.file());
     if (ofEtcd) {
@@ -78,9 +80,13 @@ public final class EtcdDirectory {
       var order =
           Files.writeString(
               snap.resolve(ORDER.getFileName()),
-              "members=%d\nbump=%d\nid=%016x\ncluster=%s\n"
+              "members=%d\nbump=%d\nid=%016x\ncluster=%s\nname=%s\n"
                   .formatted(
-                      members, from.bump(), Ids.random(), initialCluster.replaceAll("\\s", "")));
+                      cluster.size(),
+                      from.bump(),
+                      Ids.random(),
+                      cluster.list().replaceAll("\\s", ""),
+                      cluster.self().replaceAll("\\s", "")));
       for (var written : List.of(database, order, snap, member)) {
         DataDirectory.sync(written);
       }
@@ -93,13 +99,12 @@ public final class EtcdDirectory {
   }
 
   /**
-   * Returns what a node that starts has to found its cluster from, if it is the founder.
+   * Returns what a node that starts has to import. Changes nothing.
    *
    * @param data where the node keeps its own data
-   * @param members size of the new cluster that the options describe; 0 for none
    * @throws StartException if the start would lose data, or leave it unused
    */
-  public static Optional<Restoration> toImport(Path directory, Path data, int members) {
+  public static Optional<Import> toImport(Path directory, Path data) {
     var database = directory.resolve(EtcdFile.DATABASE);
     try {
       boolean found = Files.isReadable(database);
@@ -107,7 +112,7 @@ public final class EtcdDirectory {
         return Optional.empty();
       }
       if (isUsed(data)) {
-        checkMember(directory, data).ifPresent(LOG::warn);
+        checkMember(directory, data);
         return Optional.empty();
       }
       if (!found) {
@@ -115,35 +120,26 @@ public final class EtcdDirectory {
             "data directory %s holds an etcd member or a restore, but this node cannot read %s in it; let it read that file, restore again, or give it an empty directory"
                 .formatted(directory, EtcdFile.DATABASE));
       }
-      var restoration = read(directory, members);
-      DataDirectory.create(data);
-      PrivateFiles.write(data, IMPORTED, fingerprint(directory), "the import cannot begin");
-      staleCopy(directory).ifPresent(LOG::warn);
-      return Optional.of(restoration);
+      return Optional.of(read(directory));
     } catch (IOException e) {
       throw new StartException(EtcdSnapshots.failure(database, e).getMessage(), e);
     }
   }
 
-  /**
-   * Returns the {@code --initial-cluster} of a restore that waits for its import; or an empty text.
-   */
-  public static String restoredCluster(Path directory, Path data) {
-    var database = directory.resolve(EtcdFile.DATABASE);
+  /** Notes which database the node takes. */
+  public static void beginImport(Path directory, Path data) {
     try {
-      if (!Files.isReadable(database) || isUsed(data)) {
-        return "";
-      }
-      var order = order(directory);
-      if (order.matches()) {
-        return Objects.toString(order.group(3), "");
-      }
-      try (var file = EtcdFile.open(database)) {
-        return EtcdFile.isRestored(database) ? file.initialCluster() : "";
-      }
+      DataDirectory.create(data);
+      PrivateFiles.write(data, IMPORTED, fingerprint(directory), "the import cannot begin");
     } catch (IOException e) {
-      throw new StartException(EtcdSnapshots.failure(database, e).getMessage(), e);
+      throw StartException.cannot("begin the import in", data, e);
     }
+  }
+
+  /** Whether a folder {@code snap} has a database that is not from Kelvin's etcdutl. */
+  static boolean isOfEtcd(Path snap) {
+    return Files.exists(snap.resolve(EtcdFile.DATABASE.getFileName()))
+        && Files.notExists(snap.resolve(ORDER.getFileName()));
   }
 
   /** Identifies the data of the file that {@link #toImport} has returned. Reads all of it. */
@@ -165,16 +161,12 @@ public final class EtcdDirectory {
     return isMember(directory) || has(directory, "set-aside-*");
   }
 
-  private static Matcher order(Path directory) {
-    return ORDER_TEXT.matcher(PrivateFiles.read(directory, ORDER.toString()).orElse(""));
-  }
-
   /** Whether there is a folder that is unreadable, half restored, or gone before its import. */
   private static boolean hasTraces(Path directory, Path data) throws IOException {
     var snap = directory.resolve("member/snap");
     return Files.isDirectory(directory)
         && Files.isReadable(directory)
-        && ((!Files.notExists(snap) && !Files.isRegularFile(snap))
+        && ((!Files.notExists(snap) && !Files.isRegularFile(snap) && !EtcdLockout.isLoop(snap))
             || has(directory, UNFINISHED)
             || has(data, IMPORTED));
   }
@@ -194,45 +186,27 @@ public final class EtcdDirectory {
   }
 
   /**
-   * Compares a member's data with the database in the folder, if there is one. Returns a warning.
+   * Compares a member's data with the database in the folder, if there is one.
    *
    * @throws StartException if each can have writes that the other lacks
    */
-  static Optional<String> checkMember(Path directory, Path data) {
+  static void checkMember(Path directory, Path data) {
     var database = directory.resolve(EtcdFile.DATABASE);
     try {
-      return Files.isReadable(database) ? checkUnchanged(directory, data) : Optional.empty();
+      if (Files.isReadable(database) && !wasImported(directory, data)) {
+        throw new StartException(
+            "%s has Kelvin's data, and in member/ a database that it has not imported. Each can have writes that the other lacks, so delete neither. To go on with Kelvin's data, move member/snap and member/wal away; to import that database, move %s away"
+                .formatted(directory, data.equals(directory) ? "everything beside member/" : data));
+      }
     } catch (IOException e) {
       throw new StartException(EtcdSnapshots.failure(database, e).getMessage(), e);
     }
   }
 
-  private static Optional<String> checkUnchanged(Path directory, Path data) throws IOException {
-    var imported = PrivateFiles.read(data, IMPORTED);
-    if (imported.equals(Optional.of(fingerprint(directory)))) {
-      return staleCopy(directory);
-    }
-    var choice =
-        "%s has Kelvin's data, and in member/ a database that it has not imported. Each can have writes that the other lacks, so delete neither. To go on with Kelvin's data, move member/snap and member/wal away; to import that database, move %s away"
-            .formatted(directory, data.equals(directory) ? "everything beside member/" : data);
-    if (imported.isPresent()
-        || !data.equals(directory)
-        || !isMember(directory)
-        || Files.exists(directory.resolve(ORDER))
-        || EtcdFile.isRestored(directory.resolve(EtcdFile.DATABASE))) {
-      throw new StartException(choice);
-    }
-    // Earlier releases start on such a directory.
-    return Optional.of(choice);
-  }
-
-  /** The folder of Kelvin's etcdutl has no log, so it was never etcd's. */
-  private static Optional<String> staleCopy(Path directory) {
-    return Files.exists(directory.resolve(ORDER))
-        ? Optional.empty()
-        : Optional.of(
-            "%s is stale from this node's first write on: an etcd that starts on it lacks all of Kelvin's writes, and reports no error. The way back is a snapshot: stop the clients, run etcdctl snapshot save on this cluster, and restore the file with etcd's etcdutl into an empty directory"
-                .formatted(directory.resolve(EtcdFile.DATABASE)));
+  /** Beside the database that was moved aside, even an equal one was put there to be used. */
+  private static boolean wasImported(Path directory, Path data) throws IOException {
+    return Files.notExists(directory.resolve("member").resolve(EtcdLockout.ASIDE))
+        && PrivateFiles.read(data, IMPORTED).equals(Optional.of(fingerprint(directory)));
   }
 
   private static String fingerprint(Path directory) throws IOException {
@@ -241,30 +215,20 @@ public final class EtcdDirectory {
     return MoreFiles.asByteSource(file).slice(0, FINGERPRINT_BYTES).hash(Hashing.sha256()) + "\n";
   }
 
-  private static Restoration read(Path directory, int members) throws IOException {
+  private static Import read(Path directory) throws IOException {
     var database = directory.resolve(EtcdFile.DATABASE);
-    var order = order(directory);
-    long bump = 0;
-    int expected;
+    var order = ORDER_TEXT.matcher(PrivateFiles.read(directory, ORDER.toString()).orElse(""));
     if (order.matches()) {
-      expected = Integer.parseInt(order.group(1));
-      bump = Long.parseLong(order.group(2));
-    } else {
-      try (var file = EtcdFile.open(database)) {
-        expected = file.members();
-      }
+      long bump = Long.parseLong(order.group(2));
+      return new Import(
+          new Restoration(database, bump, bump > 0),
+          new EtcdFile.Cluster(
+              Integer.parseInt(order.group(1)),
+              Objects.toString(order.group(3), ""),
+              Objects.toString(order.group(4), "")));
     }
-    if (members != expected) {
-      // Otherwise each member could found a cluster of its own.
-      throw new StartException(
-          "%s is for a cluster of %d: start with %s, and without --from-snapshot or --initial-cluster-state=existing"
-              .formatted(
-                  database,
-                  expected,
-                  expected == 1
-                      ? "--bootstrap or an --initial-cluster of one"
-                      : "an --initial-cluster of that size"));
+    try (var file = EtcdFile.open(database)) {
+      return new Import(new Restoration(database, 0, false), file.cluster());
     }
-    return new Restoration(database, bump, bump > 0);
   }
 }

@@ -106,7 +106,7 @@ final class LogLink {
       return false;
     }
     var wal = walDirectory.get();
-    return !wal.equals(link.resolve("../../wal").normalize())
+    return !wal.equals(MemberFolder.around(link.resolve("..").normalize()).resolve("wal"))
         || (Files.exists(wal)
             && !Files.getFileStore(wal).equals(Files.getFileStore(link.resolveSibling("."))));
   }

@@ -30,6 +30,11 @@ public record MemberFolder(boolean used, Optional<Path> etcdWal) {
         : directory;
   }
 
+  /** Returns the folder {@code member} of the directory that a node has its data in. */
+  static Path around(Path data) {
+    return data.endsWith(OWN) ? data.resolve("..").normalize() : data.resolve("member");
+  }
+
   private static boolean hasData(Path directory) {
     return Stream.of(DataDirectory.IDENTITY, "raft", "store", EtcdDirectory.IMPORTED)
         .anyMatch(name -> Files.exists(directory.resolve(name)));
@@ -63,6 +68,8 @@ public record MemberFolder(boolean used, Optional<Path> etcdWal) {
       if (files != null && files.length == 0 && PrivateFiles.isOwn(directory)) {
         PrivateFiles.restrict(directory);
       }
+      // The lockout of etcd needs it, also if the data is beside it.
+      DataDirectory.create(directory.resolve("member"));
     } catch (IOException e) {
       // The start says what is wrong with the directory.
     }
@@ -96,21 +103,6 @@ public record MemberFolder(boolean used, Optional<Path> etcdWal) {
       }
     } catch (IOException e) {
       LOG.warnf("cannot delete the link %s: %s", usual, FileErrors.reason(usual, e));
-    }
-  }
-
-  /**
-   * Puts a file in the place of etcd's folder {@code snap}, if there is none. etcd and earlier
-   * releases of Kelvin then refuse to start, and do not take the directory for an empty one.
-   */
-  public static void guard(Path directory, Path data) {
-    var member = directory.resolve("member");
-    if (!data.equals(directory) && Files.notExists(member.resolve("snap"))) {
-      PrivateFiles.write(
-          member,
-          "snap",
-          "The data of this member is in kelvin/. It needs Kelvin 0.4.0 or later.\n",
-          "an etcd would start empty here");
     }
   }
 }

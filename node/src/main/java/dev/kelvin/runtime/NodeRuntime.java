@@ -14,6 +14,7 @@ import dev.kelvin.auth.PasswordHasher;
 import dev.kelvin.config.NodeConfig;
 import dev.kelvin.datadir.DamageMark;
 import dev.kelvin.datadir.DataDirectory;
+import dev.kelvin.datadir.EtcdLockout;
 import dev.kelvin.datadir.Identity;
 import dev.kelvin.datadir.Ids;
 import dev.kelvin.datadir.OwnerToken;
@@ -160,6 +161,9 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
         PeerAddress.list(config.listenPeer()),
         directory.path(),
         identity.incarnation());
+    if (identity.isMember()) {
+      EtcdLockout.impose(directory.path());
+    }
     if (identity.removed()) {
       sayRemoved();
     } else if (identity.isMember()) {
@@ -324,6 +328,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
   private void enter(Identity next, boolean knowsUsers) {
     var opened = open(next);
     become(next);
+    EtcdLockout.impose(directory.path());
     run(opened, knowsUsers);
   }
 

@@ -2,6 +2,7 @@ package dev.kelvin.datadir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,6 +33,15 @@ class MemberFolderTest {
     assertEquals(dir, ETCD.choose(dir));
     Files.delete(folder.getParent());
     assertEquals(dir, ETCD.choose(dir));
+  }
+
+  @Test
+  void aFolderWalBesideTheDataDirectoryGetsTheLog() {
+    var wal = dir.resolve("wal");
+    try (var directory = DataDirectory.open(dir.resolve("data"), Optional.of(wal))) {
+      directory.clear(1);
+      assertTrue(Files.isDirectory(wal.resolve("kelvin-log-0000000000000001")));
+    }
   }
 
   @Test

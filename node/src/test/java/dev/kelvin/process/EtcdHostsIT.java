@@ -123,7 +123,7 @@ class EtcdHostsIT {
       etcd.stop();
       node.start(wal).awaitReady();
       node.stop();
-      var cleanUp = new ProcessBuilder("rm", "-rf", "n1/member/snap", "n1/member/wal/");
+      var cleanUp = new ProcessBuilder("rm", "-rf", "n1/member/snap.etcd", "n1/member/wal/");
       assertEquals(0, cleanUp.directory(dir.toFile()).start().waitFor());
       node.start(wal).awaitReady();
       assertEquals(1, keys(node));

@@ -2,6 +2,7 @@ package dev.kelvin.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.MessageLite;
@@ -24,6 +25,7 @@ import dev.kelvin.store.Feed;
 import dev.kelvin.store.RandomRequests;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
@@ -159,7 +161,6 @@ class MigrationIT {
       var files = shell("cksum etcd/member/*/*");
       node.start(alone).awaitReady();
       assertEquals(before, history(node));
-      assertTrue(node.output().contains("member/snap/db is stale"), node::lastOutput);
       write(node, requests);
       var after = history(node);
       node.kill();
@@ -168,9 +169,18 @@ class MigrationIT {
       back.awaitServing();
       assertEquals(after, history(back));
       assertEquals("ann\n", new Etcdctl(back.clientAddress()).ok("user", "list"));
-      assertEquals(files, shell("cksum etcd/member/*/*"));
+      assertTrue(shell("! kelvin revert-import etcd 2>&1").contains("in use"));
 
       node.stop();
+      assertNotEquals(0, etcd.start().awaitExit());
+      shell("kelvin revert-import etcd");
+      // No etcd has run, so the member goes on, and locks it out again.
+      node.start(alone).awaitReady();
+      assertEquals(after, history(node));
+      node.stop();
+      assertNotEquals(0, etcd.start().awaitExit());
+      shell("kelvin revert-import etcd");
+      assertEquals(files, shell("cksum etcd/member/*/*"));
       etcd.start().awaitServing();
       etcd.kv().put(Feed.put("after the way back", ""));
       etcd.stop();
@@ -214,6 +224,25 @@ class MigrationIT {
       var etcdctl = new Etcdctl(back.clientAddress());
       etcdctl.ok("--user=root:secret", "del", "", "--prefix");
       etcdctl.ok("--user=root:secret", "compact", "--physical", "1073");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"etcdutl, false", "etcdutl, true", "kelvin etcdutl, false", "kelvin etcdutl, true"})
+  void aRestoredMemberServesAloneWhateverItsFlagsList(String tool, boolean forced)
+      throws Exception {
+    EtcdSamples.unpack("3.7.3-bumped", dir);
+    var program = Files.createSymbolicLink(dir.resolve("etcd"), NodeProcess.KELVIN);
+    try (var node = new EtcdProcess(program, dir, "a");
+        var b = new NodeProcess(dir, "b");
+        var c = new NodeProcess(dir, "c")) {
+      var all = EtcdProcess.initialCluster(List.of(node, b, c));
+      restore(tool, "snapshot.db", node, forced ? all : EtcdProcess.initialCluster(List.of(node)));
+      node.start(all, forced ? "--force-new-cluster" : "--initial-cluster-state=existing");
+      node.awaitServing();
+      assertTrue(revision(node) > 1000);
+      node.stop();
+      node.start("--initial-cluster=other=http://127.0.0.1:1").awaitServing();
     }
   }
 

@@ -22,6 +22,7 @@ public final class CommandLineParser {
           EtcdCommand.COMMAND,
           AdminCommand.COMMAND,
           InspectCommand.COMMAND,
+          RevertImportCommand.COMMAND,
           SnapshotCommand.COMMAND,
           EtcdutlCommand.COMMAND,
           CompletionCommand.COMMAND,

@@ -104,7 +104,7 @@ final class EtcdutlCommand {
               .with(REVISION),
           replaced(
               "defrag",
-              "A running member frees its space by itself. To begin that now: etcdctl defrag"),
+              "A running member frees its space by itself. To do that now: etcdctl defrag"),
           replaced(
                   "migrate",
                   "A member opens the data of every earlier release. To go to etcd: etcdctl snapshot save, then etcd's etcdutl snapshot restore")
@@ -258,8 +258,8 @@ final class EtcdutlCommand {
           directory,
           new Restoration(
               snapshot(given, true), given.number(BUMP.name()), given.flag(MARK.name())),
-          members(given, name),
-          String.join(",", given.list(CLUSTER.name())),
+          new EtcdFile.Cluster(
+              members(given, name), String.join(",", given.list(CLUSTER.name())), name),
           given.flag(UNCHECKED.name()));
     } catch (IllegalArgumentException e) {
       throw new UsageException(e.getMessage());

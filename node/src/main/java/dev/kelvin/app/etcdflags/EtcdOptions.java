@@ -9,6 +9,8 @@ import dev.kelvin.app.options.ServerOption;
 import dev.kelvin.datadir.DataDirectory;
 import dev.kelvin.datadir.MemberFolder;
 import dev.kelvin.datadir.StartException;
+import dev.kelvin.store.etcd.EtcdFile;
+import java.nio.file.Files;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -47,16 +49,20 @@ public final class EtcdOptions {
    * @throws OptionException for the first value that is not valid
    */
   public Options of(Map<EtcdFlag, Value> flags) {
-    return ofMember(flags).orElseGet(() -> ofNewNode(flags));
+    try {
+      return withData(flags, EtcdOptions::isMember).orElseGet(() -> ofNewNode(flags));
+    } catch (OptionException e) {
+      return withData(flags, EtcdOptions::hasDatabase).orElseThrow(() -> e);
+    }
   }
 
-  private Optional<Options> ofMember(Map<EtcdFlag, Value> flags) {
+  private Optional<Options> withData(Map<EtcdFlag, Value> flags, Predicate<Options> hasData) {
     var kept = new EnumMap<>(flags);
     var problems = new LinkedHashSet<String>();
     for (int dropped = 0; dropped <= DISPENSABLE.size(); dropped++) {
       DISPENSABLE.stream().limit(dropped).forEach(kept.keySet()::removeIf);
       try {
-        var options = Optional.of(parse(kept, true)).filter(EtcdOptions::isMember);
+        var options = Optional.of(parse(kept, true)).filter(hasData);
         if (options.isPresent()) {
           problems.forEach(
               text -> warn.accept(text + ". This member has its data, and ignores that"));
@@ -74,7 +80,7 @@ public final class EtcdOptions {
     var options = parse(flags, false);
     int others = options.initialMembers().size() + options.join().size();
     var state = flags.get(EtcdFlag.INITIAL_CLUSTER_STATE);
-    if (others > 1 && (state == null || state.text().equals("new"))) {
+    if (others > 1 && (state == null || state.text().equals("new")) && !hasDatabase(options)) {
       warn.accept(
           "a new cluster serves clients when all %d members have started; etcd would begin with a majority"
               .formatted(1 + others));
@@ -90,6 +96,11 @@ public final class EtcdOptions {
           var defaults = EtcdTranslation.defaults(name, flags);
           return OptionParser.parse(OptionSources.merge(options, defaults, environment, null));
         });
+  }
+
+  /** A database that waits for its import knows its members, too. */
+  private static boolean hasDatabase(Options options) {
+    return Files.exists(options.dataDir().resolve(EtcdFile.DATABASE));
   }
 
   private static boolean isMember(Options options) {

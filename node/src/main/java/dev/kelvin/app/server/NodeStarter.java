@@ -3,24 +3,19 @@ package dev.kelvin.app.server;
 import dev.kelvin.admin.ForcedRecovery;
 import dev.kelvin.app.logging.LogOutput;
 import dev.kelvin.app.options.Address;
-import dev.kelvin.app.options.InitialCluster;
 import dev.kelvin.app.options.Options;
 import dev.kelvin.app.options.ServerOption;
 import dev.kelvin.commandline.Version;
 import dev.kelvin.config.NodeConfig;
-import dev.kelvin.datadir.DataDirectory;
 import dev.kelvin.datadir.EtcdDirectory;
-import dev.kelvin.datadir.MemberFolder;
 import dev.kelvin.login.Authenticator;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.runtime.NodeRuntime;
-import dev.kelvin.store.snapshot.Restoration;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Starts a {@link NodeRuntime} as the node that the servers use. */
@@ -35,18 +30,12 @@ public final class NodeStarter {
       if (!EtcdDirectory.isMember(data)) {
         options.memberFolder().linkWal(options.dataDir());
       }
-      var restored = restoredCluster(options, data);
-      var restoration =
-          EtcdDirectory.toImport(
-                  options.dataDir(),
-                  data,
-                  restored.map(cluster -> 1 + cluster.others().size()).orElse(newMembers(options)))
-              .or(options::restoration);
+      var first = FirstStart.of(options, data);
       var tls = TlsOfPorts.open(options);
       var started = new CompletableFuture<NodeRuntime>();
       var authenticator = authenticator(options, started);
-      var config = config(options, data, tls, restoration, restored);
-      if (options.forceNewCluster()) {
+      var config = config(options, data, tls, first);
+      if (options.forceNewCluster() && first.restoration().isEmpty()) {
         ForcedRecovery.prepare(config, options.bumpRevision());
       }
       // A replica that cannot continue must end at once, because its state may be wrong from now
@@ -61,7 +50,6 @@ public final class NodeStarter {
               });
       started.complete(node);
       node.whenCaughtUp(() -> options.memberFolder().unlinkWal(options.dataDir()));
-      MemberFolder.guard(options.dataDir(), data);
       return new NodeFactory.Running() {
         @Override
         public Node node() {
@@ -117,41 +105,20 @@ public final class NodeStarter {
     }
   }
 
-  /** As in etcd, the members of a restore count, whatever list the node was first started with. */
-  private static Optional<InitialCluster> restoredCluster(Options options, Path data) {
-    var members = options.bootstrap() ? "" : EtcdDirectory.restoredCluster(options.dataDir(), data);
-    boolean named = ("," + members).contains("," + options.name() + "=");
-    return InitialCluster.parse(named ? members : "", options.name())
-        .filter(cluster -> !cluster.isAlone());
-  }
-
-  /** The size of the new, empty cluster that the options describe; 0 for none. */
-  private static int newMembers(Options options) {
-    int others = options.join().size() + options.initialMembers().size();
-    boolean begins = others > 0 || options.bootstrap() || options.singleNode();
-    return begins && options.restoration().isEmpty() ? 1 + others : 0;
-  }
-
-  private static NodeConfig config(
-      Options options,
-      Path data,
-      TlsOfPorts tls,
-      Optional<Restoration> restoration,
-      Optional<InitialCluster> restored) {
+  private static NodeConfig config(Options options, Path data, TlsOfPorts tls, FirstStart first) {
     return new NodeConfig(
         options.name(),
         Version.KELVIN,
         data,
         peerAddresses(options.listenAddresses().peers()),
         options.advertisedAddresses(),
-        restored.isEmpty()
-            && (options.bootstrap() || options.singleNode() && !DataDirectory.holdsMember(data)),
-        peerAddresses(restored.map(InitialCluster::toJoin).orElse(options.join())),
-        peerAddresses(restored.map(InitialCluster::toFoundFor).orElse(options.initialMembers())),
+        first.bootstrap(),
+        peerAddresses(first.join()),
+        peerAddresses(first.initialMembers()),
         options.replication(),
         options.storage(),
         options.autoCompaction(),
-        restoration,
+        first.restoration(),
         tls.peer(),
         options.guards(),
         options.damage());

@@ -65,6 +65,14 @@ public final class EtcdFile implements AutoCloseable {
    */
   public record Status(int hash, long revision, long keys, long bytes, String version) {}
 
+  /**
+   * The cluster that a data directory belongs to.
+   *
+   * @param list the members as {@code --initial-cluster} has them; can be empty
+   * @param self the name of the directory's member; can be empty
+   */
+  public record Cluster(int size, String list, String self) {}
+
   final Path path;
   final BoltReader bolt;
 
@@ -122,7 +130,7 @@ public final class EtcdFile implements AutoCloseable {
             path, "is damaged: the SHA-256 at byte %d is not that of its content".formatted(bytes));
       }
     } else if (path.toAbsolutePath().endsWith(DATABASE)) {
-      members();
+      cluster();
     } else {
       throw new UnusableFileException(
           path,
@@ -131,50 +139,33 @@ public final class EtcdFile implements AutoCloseable {
   }
 
   /**
-   * Returns the size of the cluster whose data directory has this database.
+   * Returns the cluster whose data directory has this database.
    *
    * @throws UnusableFileException unless the database certainly has all writes of that cluster
    */
-  public int members() throws IOException {
+  public Cluster cluster() throws IOException {
     var log = EtcdWal.check(path, number(META, "consistent_index"), authEnabled());
-    if (log.isRestored()) {
-      return log.memberChanges();
-    }
+    var list = new StringJoiner(",");
+    var self = new StringBuilder();
     bolt.scan(
         "members",
-        (id, _) -> {
-          if (!Long.toHexString(log.member()).equals(new String(id, StandardCharsets.UTF_8))) {
+        (id, value) -> {
+          var member = StoredMember.newBuilder();
+          JsonFormat.parser()
+              .ignoringUnknownFields()
+              .merge(new String(value, StandardCharsets.UTF_8), member);
+          member.getPeerUrlsList().forEach(url -> list.add(member.getName() + "=" + url));
+          if (Long.toHexString(log.member()).equals(new String(id, StandardCharsets.UTF_8))) {
+            self.append(member.getName());
+          } else if (!log.isRestored()) {
             throw new UnusableFileException(
                 path,
                 "is of a cluster with other members, which can have later writes. "
                     + EtcdWal.REMEDY);
           }
         });
-    return 1;
-  }
-
-  /** Returns the members as the flag {@code --initial-cluster} has them. */
-  public String initialCluster() throws IOException {
-    var list = new StringJoiner(",");
-    bolt.scan(
-        "members",
-        (_, value) -> {
-          var member = StoredMember.newBuilder();
-          JsonFormat.parser()
-              .ignoringUnknownFields()
-              .merge(new String(value, StandardCharsets.UTF_8), member);
-          member.getPeerUrlsList().forEach(url -> list.add(member.getName() + "=" + url));
-        });
-    return list.toString();
-  }
-
-  /** Whether etcd's etcdutl has made a database, and no etcd has run on it. */
-  public static boolean isRestored(Path database) {
-    try {
-      return EtcdWal.check(database, 0, false).isRestored();
-    } catch (IOException used) {
-      return false;
-    }
+    return new Cluster(
+        log.isRestored() ? log.memberChanges() : 1, list.toString(), self.toString());
   }
 
   /** Returns what Kelvin has noted; empty if etcd has written the file, or has changed it since. */

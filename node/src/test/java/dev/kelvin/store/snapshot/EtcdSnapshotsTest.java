@@ -232,11 +232,11 @@ class EtcdSnapshotsTest {
     try (var file = EtcdFile.open(database)) {
       for (int field : List.of(3, 10, 11, 1012, 1106, 1301)) {
         Files.write(later, logWith(field));
-        assertEquals(1, file.members());
+        assertEquals(1, file.cluster().size());
       }
       for (int field : List.of(4, 9, 1011, 1100, 1101, 1103, 1201, 1204, 4711)) {
         Files.write(later, logWith(field));
-        var refusal = assertThrows(UnusableFileException.class, file::members, "field " + field);
+        var refusal = assertThrows(UnusableFileException.class, file::cluster, "field " + field);
         assertTrue(refusal.getMessage().contains("may lack the last writes"), refusal::getMessage);
       }
     }
