@@ -256,6 +256,10 @@ public record ApiError(int code, String text) {
       new ApiError(UNAVAILABLE, "kelvin: the data of this node is damaged; ask another node");
   public static final ApiError DISK_FULL =
       new ApiError(UNAVAILABLE, "kelvin: the disk of this node is full; ask another node");
+  public static final ApiError NO_ROOM_TO_DEFRAGMENT =
+      new ApiError(
+          RESOURCE_EXHAUSTED,
+          "kelvin: the disk has no room to defragment; free some space or enlarge the disk");
   public static final ApiError DISK_HANGS =
       new ApiError(UNAVAILABLE, "kelvin: the disk of this node hangs; ask another node");
   public static final ApiError REMOVED =

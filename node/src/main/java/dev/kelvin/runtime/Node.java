@@ -45,10 +45,10 @@ public interface Node {
   PeerMeters peerMeters();
 
   /**
-   * Returns the disk space of removed data to the file system, in the background. Does nothing
-   * while no member runs on this node.
+   * Returns the disk space of removed data to the file system, in the background. The result tells
+   * when that is done, or why it has failed.
    */
-  void defragment();
+  CompletableFuture<Optional<ApiError>> defragment();
 
   /**
    * Frees the memory in which the store holds its latest changes, in the background, if they take

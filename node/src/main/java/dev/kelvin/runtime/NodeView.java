@@ -8,6 +8,7 @@ import dev.kelvin.config.NodeConfig;
 import dev.kelvin.config.ReplicationSettings;
 import dev.kelvin.datadir.Identity;
 import dev.kelvin.datadir.Ids;
+import dev.kelvin.error.ApiError;
 import dev.kelvin.error.FileErrors;
 import dev.kelvin.format.Feature;
 import dev.kelvin.group.RaftGroup;
@@ -21,6 +22,7 @@ import dev.kelvin.store.model.Member;
 import dev.kelvin.task.RepeatedWarning;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jboss.logging.Logger;
 
 /**
@@ -225,8 +227,10 @@ abstract class NodeView implements Node, ManagedNode {
   }
 
   @Override
-  public void defragment() {
-    group().ifPresent(group -> group.defragmentation().begin());
+  public CompletableFuture<Optional<ApiError>> defragment() {
+    return group()
+        .map(group -> group.defragmentation().begin())
+        .orElseGet(() -> CompletableFuture.completedFuture(Optional.of(ApiError.STOPPED)));
   }
 
   @Override

@@ -1,14 +1,18 @@
 package dev.kelvin.space;
 
+import dev.kelvin.error.ApiError;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.model.NoSpaceException;
 import dev.kelvin.task.Cooldown;
 import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
@@ -30,12 +34,18 @@ public final class Defragmentation implements AutoCloseable {
 
   private static final int RETRY_SECONDS = 10;
 
+  private static final Optional<ApiError> STOPPED = Optional.of(ApiError.STOPPED);
+
   private final Store store;
   private final DiskSpaceMonitor.Usable usable;
   private final long quotaBytes;
   private final Consumer<Throwable> fatal;
   private final AtomicBoolean running = new AtomicBoolean();
-  private final AtomicBoolean requested = new AtomicBoolean();
+
+  /** The result for all users who have asked since the last run began; null if none has. */
+  private final AtomicReference<CompletableFuture<Optional<ApiError>>> requested =
+      new AtomicReference<>();
+
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().name("kelvin-defragment").daemon().factory());
@@ -58,10 +68,15 @@ public final class Defragmentation implements AutoCloseable {
     this.fatal = fatal;
   }
 
-  /** Starts a run when everything that was compacted so far is removed. Returns at once. */
-  public void begin() {
-    requested.set(true);
+  /**
+   * Starts a run when everything that was compacted so far is removed. Returns at once.
+   *
+   * @return completes when the store has its new sizes, or with the reason why it has not
+   */
+  public CompletableFuture<Optional<ApiError>> begin() {
+    var result = requested.updateAndGet(next -> next == null ? new CompletableFuture<>() : next);
     start();
+    return result;
   }
 
   /**
@@ -73,13 +88,17 @@ public final class Defragmentation implements AutoCloseable {
   public void look(long roomBytes, boolean tight) {
     long now = System.nanoTime();
     if (now - nextMeasureNanos >= 0) {
-      store.measure();
+      measure();
       nextMeasureNanos = now + Math.max(MEASURE_NANOS, MEASURE_PAUSES * (System.nanoTime() - now));
     }
     boolean possible = store.physicallyCompacted() > reclaimedRevision && retry.isOver();
-    if (requested.get() || possible && (tight || wastesTooMuch(roomBytes))) {
+    if (requested.get() != null || possible && (tight || wastesTooMuch(roomBytes))) {
       start();
     }
+  }
+
+  private synchronized void measure() {
+    store.measure();
   }
 
   private boolean wastesTooMuch(long diskRoomBytes) {
@@ -95,41 +114,53 @@ public final class Defragmentation implements AutoCloseable {
     if (!running.compareAndSet(false, true)) {
       return;
     }
-    boolean forUser = requested.get();
-    store.whenRemoved(
-        // Compactions can follow each other without a pause, so only a user's run waits.
-        forUser ? store.compactRevision() : 0,
-        removed -> {
-          try {
-            thread.execute(() -> run(removed, forUser));
-          } catch (RejectedExecutionException e) {
-            // This node is stopping.
-            running.set(false);
-          } catch (OutOfMemoryError noThread) {
-            running.set(false);
-            throw noThread;
+    var users = Optional.ofNullable(requested.getAndSet(null));
+    Consumer<Optional<ApiError>> end =
+        failure -> {
+          running.set(false);
+          users.ifPresent(result -> result.complete(failure));
+          if (requested.get() != null) {
+            start();
           }
-        });
+        };
+    try {
+      store.whenRemoved(
+          // Compactions can follow each other without a pause, so only a user's run waits.
+          users.isPresent() ? store.compactRevision() : 0,
+          removed -> {
+            try {
+              thread.execute(() -> run(removed, users.isPresent(), end));
+            } catch (RejectedExecutionException stopping) {
+              end.accept(STOPPED);
+            } catch (OutOfMemoryError noThread) {
+              end.accept(Optional.of(ApiError.TOO_MANY_REQUESTS));
+              throw noThread;
+            }
+          });
+    } catch (RuntimeException closed) {
+      end.accept(STOPPED);
+    }
   }
 
-  private void run(boolean removed, boolean forUser) {
-    if (forUser) {
-      requested.set(false);
-    }
+  /**
+   * @param removed false if the store was closed
+   */
+  private void run(boolean removed, boolean forUser, Consumer<Optional<ApiError>> end) {
+    var failure = STOPPED;
     try {
-      // Otherwise the store was closed.
-      if (removed && !reclaim(forUser)) {
+      failure = removed ? reclaim(forUser) : STOPPED;
+      if (failure.isPresent()) {
         retry.begin();
       }
     } catch (RuntimeException e) {
       // If the store has not failed, it was closed during the run. That is no error.
       store.failure().ifPresentOrElse(fatal, () -> LOG.infof("defragment: given up: %s", e));
     } finally {
-      running.set(false);
+      end.accept(failure);
     }
   }
 
-  private boolean reclaim(boolean forUser) {
+  private Optional<ApiError> reclaim(boolean forUser) {
     var level = forUser ? Logger.Level.INFO : Logger.Level.DEBUG;
     long revision = store.physicallyCompacted();
     var before = store.sizes();
@@ -138,20 +169,21 @@ public final class Defragmentation implements AutoCloseable {
         LOG.warnf(
             "defragment: not begun, as the disk has no room for %d bytes; free some space or enlarge the disk",
             before.mergeBytes());
-        return false;
+        return Optional.of(ApiError.NO_ROOM_TO_DEFRAGMENT);
       }
       LOG.logf(level, "defragment: begun, %d bytes on disk", before.totalBytes());
       if (!store.reclaim(forUser)) {
         LOG.log(level, "defragment: given up, as the store is closed or replaced");
-        return false;
+        return STOPPED;
       }
     } catch (NoSpaceException | IOException e) {
       LOG.warnf("defragment: given up: %s", e);
-      return false;
+      return Optional.of(ApiError.NO_ROOM_TO_DEFRAGMENT);
     }
     reclaimedRevision = revision;
+    measure();
     LOG.logf(level, "defragment: done, %d bytes on disk", store.sizeOnDisk());
-    return true;
+    return Optional.empty();
   }
 
   /** Does not wait for a run in progress. It ends when the store is closed. */

@@ -117,8 +117,9 @@ public final class FakeNode implements Node {
   }
 
   @Override
-  public void defragment() {
+  public CompletableFuture<Optional<ApiError>> defragment() {
     defragmentations++;
+    return CompletableFuture.completedFuture(Optional.empty());
   }
 
   @Override

@@ -69,7 +69,7 @@ class MaintenanceServiceTest extends ServerTestBase {
   }
 
   @Test
-  void defragmentIsBegunAndAnsweredAtOnce() {
+  void onlyAVoterDefragments() {
     int before = fake.defragmentations;
     MaintenanceGrpc.newBlockingStub(channel).defragment(DefragmentRequest.getDefaultInstance());
     assertEquals(before + 1, fake.defragmentations);

@@ -138,10 +138,8 @@ class UpkeepIT {
       for (var node : cluster.nodes) {
         node.await(node.name + " compacts by itself", PATIENCE, () -> compacted(node, undeleted));
         node.maintenance().defragment(DefragmentRequest.getDefaultInstance());
-        node.await(
-            node.name + " has given space back",
-            PATIENCE,
-            () -> node.status().getDbSize() < QUOTA / 4);
+        var after = node.status();
+        assertTrue(after.getDbSize() < QUOTA / 4, after::toString);
       }
       cluster.awaitEqualHashes();
       var hashes =

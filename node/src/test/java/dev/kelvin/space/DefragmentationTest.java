@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.Poll;
+import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.store.Feed;
 import dev.kelvin.store.Store;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +31,7 @@ class DefragmentationTest {
   private final List<Throwable> fatal = new ArrayList<>();
   private Store store;
   private volatile long usable = Long.MAX_VALUE;
-  private volatile CountDownLatch looks = new CountDownLatch(1);
+  private final CountDownLatch looks = new CountDownLatch(1);
   private Defragmentation defragmentation;
 
   @BeforeEach
@@ -66,11 +68,6 @@ class DefragmentationTest {
     assertEquals(List.of(), fatal);
   }
 
-  private void awaitLook() throws InterruptedException {
-    assertTrue(looks.await(10, TimeUnit.SECONDS));
-    looks = new CountDownLatch(1);
-  }
-
   private void awaitSize(long below) {
     Poll.until(
         () -> "fewer than " + store.sizeOnDisk() + " bytes on disk",
@@ -82,15 +79,16 @@ class DefragmentationTest {
   void waitsForTheRowsToBeRemovedThenGivesTheirSpaceBack() throws Exception {
     long before = store.sizeOnDisk();
     assertTrue(before > 3 << 20, before + " bytes");
-    defragmentation.begin();
-    // While it waits for the first, the second has nothing to do.
-    defragmentation.begin();
+    var first = defragmentation.begin();
+    var second = defragmentation.begin();
     assertEquals(1, looks.getCount(), "not begun");
+    assertFalse(first.isDone());
     while (store.housekeep()) {
       assertTrue(store.hasHousekeeping() || store.physicallyCompacted() == 100);
     }
-    awaitLook();
-    awaitSize(before / 4);
+    assertEquals(Optional.empty(), first.get(20, TimeUnit.SECONDS));
+    assertTrue(store.sizeOnDisk() < before / 4, store.sizes()::toString);
+    assertEquals(Optional.empty(), second.get(20, TimeUnit.SECONDS));
   }
 
   @Test
@@ -100,14 +98,13 @@ class DefragmentationTest {
     }
     long before = store.sizeOnDisk();
     usable = store.sizes().mergeBytes() - 1;
-    defragmentation.begin();
-    awaitLook();
-    // The next is let in when this one has ended.
-    beginUntilLooked();
+    assertEquals(
+        Optional.of(ApiError.NO_ROOM_TO_DEFRAGMENT),
+        defragmentation.begin().get(20, TimeUnit.SECONDS));
     assertTrue(store.sizeOnDisk() >= before);
     usable++;
-    beginUntilLooked();
-    awaitSize(before / 4);
+    assertEquals(Optional.empty(), defragmentation.begin().get(20, TimeUnit.SECONDS));
+    assertTrue(store.sizeOnDisk() < before / 4);
   }
 
   @Test
@@ -140,12 +137,5 @@ class DefragmentationTest {
     }
     store.measure();
     assertTrue(store.sizeInUse() > store.sizeOnDisk() * 0.98, store.sizes()::toString);
-  }
-
-  private void beginUntilLooked() throws InterruptedException {
-    do {
-      defragmentation.begin();
-    } while (!looks.await(5, TimeUnit.MILLISECONDS));
-    looks = new CountDownLatch(1);
   }
 }

@@ -31,7 +31,6 @@ import io.grpc.ServerServiceDefinition;
 import io.quarkus.grpc.GrpcService;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -66,11 +65,13 @@ final class MaintenanceService implements BindableService {
   private Map<String, Call.Method> methods() {
     return Map.of(
         "Status",
-        (in, call) -> answer(parse(StatusRequest.parser(), in), call, true, this::status),
+        (in, call) ->
+            carryOut(parse(StatusRequest.parser(), in), call, true, () -> call.done(status())),
         "Alarm",
         (in, call) -> parseWrite(AlarmRequest.parser(), in, call, requests.writes()::alarm),
         "Defragment",
-        (in, call) -> answer(parse(DefragmentRequest.parser(), in), call, false, this::defragment),
+        (in, call) ->
+            carryOut(parse(DefragmentRequest.parser(), in), call, false, () -> defragment(call)),
         "Downgrade",
         (in, call) -> {
           var request = parse(DowngradeRequest.parser(), in);
@@ -87,11 +88,6 @@ final class MaintenanceService implements BindableService {
         });
   }
 
-  private void answer(
-      MessageLite request, Exchange exchange, boolean learnerToo, Supplier<Outcome> answer) {
-    carryOut(request, exchange, learnerToo, () -> exchange.done(answer.get()));
-  }
-
   private void carryOut(
       MessageLite request, Exchange exchange, boolean learnerToo, Runnable action) {
     var error = requests.admission().admit(exchange, learnerToo);
@@ -102,10 +98,13 @@ final class MaintenanceService implements BindableService {
     }
   }
 
-  /** Starts the defragmentation and does not wait for its end, because it blocks no requests. */
-  private Outcome defragment() {
-    node.defragment();
-    return new Outcome.Done(DefragmentResponse.getDefaultInstance());
+  /** As in etcd, there is no time limit, and the work goes on if the client gives up. */
+  private void defragment(Exchange exchange) {
+    var done = new Outcome.Done(DefragmentResponse.getDefaultInstance());
+    node.defragment()
+        .thenAcceptAsync(
+            failure -> failure.ifPresentOrElse(exchange::refuse, () -> exchange.done(done)),
+            exchange.executor());
   }
 
   /**
