@@ -126,6 +126,7 @@ final class Watching {
                 .setRangeEnd(range.end())
                 .setStartRevision(next)
                 .setProgressNotify(true)
+                .setFragment(true)
                 .setPrevKv(before))
         .build();
   }

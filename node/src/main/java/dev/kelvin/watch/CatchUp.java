@@ -120,6 +120,11 @@ final class CatchUp {
       delivery.finish(read.through());
       delivery.leaveAt(read.through() + 1, 0);
     }
-    watches.forward(watcher, delivery == first);
+    if (watcher.large != null && watcher.large.isTooLarge()) {
+      watcher.stream.withdraw(watcher, LargeRevision.TOO_LARGE);
+    }
+    if (!watcher.closed) {
+      watches.forward(watcher, delivery == first);
+    }
   }
 }

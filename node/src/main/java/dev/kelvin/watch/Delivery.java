@@ -37,7 +37,8 @@ final class Delivery {
   }
 
   /**
-   * Returns whether the watch had its turn: it got a response, or its stream could not take one.
+   * Returns whether the watch had its turn: it got a response, its stream could not take one, or it
+   * measures a {@link LargeRevision}.
    */
   boolean served() {
     return told || refused;
@@ -54,6 +55,9 @@ final class Delivery {
    * @return false if the watch can take no more events now
    */
   boolean add(PendingEvent pendingEvent) {
+    if (watcher.large != null && !watcher.large.isMeasured()) {
+      return measure(pendingEvent);
+    }
     boolean next = !due.isEmpty() && due.getLast().revision() < pendingEvent.revision();
     if (next) {
       whole = due.size();
@@ -70,9 +74,28 @@ final class Delivery {
       return false;
     }
     boolean parts = watcher.stream.isAmid(watcher) || bytes + size > most;
+    if (parts && !due.isEmpty() && lacksLength(pendingEvent.revision())) {
+      watcher.large = new LargeRevision(pendingEvent.revision());
+      told = true;
+      return false;
+    }
     due.add(pendingEvent);
     bytes += size;
     return !parts || tellParts();
+  }
+
+  private boolean lacksLength(long revision) {
+    return watcher.request.unsplit()
+        && (watcher.large == null || watcher.large.revision != revision);
+  }
+
+  private boolean measure(PendingEvent pendingEvent) {
+    told = true;
+    boolean within = pendingEvent.revision() == watcher.large.revision;
+    if (within) {
+      watcher.large.measure(pendingEvent.event(previous));
+    }
+    return within;
   }
 
   /** Sends a large revision in parts. Keeps at least one event for the last part. */

@@ -12,6 +12,7 @@ import com.google.protobuf.ByteString;
  * @param start first revision; 0 for new events only
  * @param partBytes size of a revision's events, in bytes, above which they are sent in several
  *     parts
+ * @param unsplit whether these parts are {@linkplain WatchSink#piece pieces of one response}
  */
 public record WatchRequest(
     long watch,
@@ -22,16 +23,27 @@ public record WatchRequest(
     boolean noDelete,
     boolean previous,
     boolean progress,
-    long partBytes) {
-  /**
-   * The {@code partBytes} of clients that did not ask for parts: 4 MiB, which RPC libraries accept
-   * by default, less the header of a response. So these clients get parts only if they could not
-   * receive the whole.
-   */
-  public static final long UNASKED_PART_BYTES = (4 << 20) - 1024;
+    long partBytes,
+    boolean unsplit) {
+  /** The usual {@code partBytes}: what RPC libraries accept by default, less a header. */
+  public static final long MAX_PART_BYTES = (4 << 20) - 1024;
 
   /** The objects of a watch, and of its places in the stream and the index. */
   private static final int OBJECT_BYTES = 400;
+
+  /** For a sink that takes the parts of a revision as responses of their own. */
+  public WatchRequest(
+      long watch,
+      ByteString key,
+      ByteString rangeEnd,
+      long start,
+      boolean noPut,
+      boolean noDelete,
+      boolean previous,
+      boolean progress,
+      long partBytes) {
+    this(watch, key, rangeEnd, start, noPut, noDelete, previous, progress, partBytes, false);
+  }
 
   int heapBytes() {
     return OBJECT_BYTES + key.size() + rangeEnd.size();

@@ -28,6 +28,17 @@ public interface WatchSink {
   boolean events(long watch, long revision, List<Event> events, boolean more);
 
   /**
+   * As {@link #events}, for the parts of a revision that a {@linkplain WatchRequest#unsplit watch}
+   * gets as one response. Between them, the sink gets nothing else, except {@link #ended}.
+   *
+   * @param responseBytes for the first piece, the length of the events of all pieces as fields of a
+   *     response; 0 for the others
+   */
+  default boolean piece(long watch, long revision, List<Event> events, long responseBytes) {
+    throw new UnsupportedOperationException();
+  }
+
+  /**
    * Returns the bytes of responses that the client has not taken yet. When they become fewer, the
    * sink must call {@link WatchStream#taken}. A sink that keeps no responses returns a negative
    * number. It then never waits for memory that other streams use.
@@ -58,6 +69,6 @@ public interface WatchSink {
   /** Ends a watch because the revision at which it has to continue is compacted. */
   void compacted(long watch, long revision, long compacted);
 
-  /** Ends the stream with all its watches because the store is closed. */
+  /** Ends the stream with all its watches because the node cannot go on with them. */
   void ended();
 }

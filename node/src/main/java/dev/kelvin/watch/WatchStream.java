@@ -175,14 +175,19 @@ public final class WatchStream implements AutoCloseable {
    */
   public void withdraw(Function<WatchRequest, String> reason) {
     synchronized (watches.lock) {
-      long now = watches.now();
       for (var watcher : List.copyOf(watchers.values())) {
         var why = reason.apply(watcher.request);
-        if (why != null) {
-          end(watcher, () -> sink.withdrawn(watcher.id, now, why));
+        if (why != null && !closed) {
+          withdraw(watcher, why);
         }
       }
     }
+  }
+
+  /** Called with the lock held. */
+  void withdraw(Watcher watcher, String reason) {
+    long now = watches.now();
+    end(watcher, () -> sink.withdrawn(watcher.id, now, reason));
   }
 
   private long freeId() {
@@ -196,7 +201,9 @@ public final class WatchStream implements AutoCloseable {
   public void cancel(long watch) {
     synchronized (watches.lock) {
       var watcher = watchers.get(watch);
-      if (watcher != null) {
+      if (watcher != null && isWithinResponse(watcher)) {
+        answer(() -> cancel(watch));
+      } else if (watcher != null) {
         long now = watches.now();
         end(watcher, () -> sink.canceled(watch, now));
       }
@@ -211,7 +218,21 @@ public final class WatchStream implements AutoCloseable {
     end(watcher, () -> sink.compacted(watcher.id, revision, compacted));
   }
 
+  private boolean isWithinResponse(Watcher watcher) {
+    return amid == watcher && watcher.request.unsplit();
+  }
+
+  /** Nothing can follow a response that stays incomplete. The client begins again before it. */
+  private void breakOff() {
+    close();
+    sink.ended();
+  }
+
   private void end(Watcher watcher, Runnable last) {
+    if (isWithinResponse(watcher)) {
+      breakOff();
+      return;
+    }
     watchers.remove(watcher.id);
     watches.remove(watcher);
     if (oversized) {
@@ -310,7 +331,10 @@ public final class WatchStream implements AutoCloseable {
     if (!takes(watcher)) {
       return false;
     }
-    blocked = !sink.events(watcher.id, revision, events, more);
+    blocked =
+        watcher.request.unsplit() && (more || amid == watcher)
+            ? !offerPiece(watcher, events, more)
+            : !sink.events(watcher.id, revision, events, more);
     if (blocked) {
       return false;
     }
@@ -324,6 +348,20 @@ public final class WatchStream implements AutoCloseable {
       whole();
     }
     return true;
+  }
+
+  private boolean offerPiece(Watcher watcher, List<Event> events, boolean more) {
+    var large = watcher.large;
+    if (!large.agreesWith(events, more)) {
+      breakOff();
+      return false;
+    }
+    long responseBytes = amid == watcher ? 0 : large.restBytes();
+    boolean taken = sink.piece(watcher.id, large.revision, events, responseBytes);
+    if (taken) {
+      large.sent(events);
+    }
+    return taken;
   }
 
   /**

@@ -36,6 +36,9 @@ final class Watcher {
    */
   boolean synced;
 
+  /** Null unless the watch is measuring or sending one. It lags meanwhile. */
+  LargeRevision large;
+
   boolean closed;
 
   /** Whether the watch got events since the last {@link WatchStream#progressDue}. */
@@ -54,11 +57,24 @@ final class Watcher {
     return revision > next || (revision == next && order >= sub);
   }
 
-  /** Continues at a position, unless the watch is already further. */
+  /**
+   * Continues at a position, unless the watch is already further. A watch that has just measured a
+   * {@link LargeRevision} goes back to its beginning.
+   */
   void goOn(long revision, int order) {
     if (reaches(revision, order)) {
       next = revision;
       sub = order;
+    }
+    if (large == null || next <= large.revision) {
+      return;
+    }
+    if (large.isMeasured()) {
+      large = null;
+    } else {
+      large.endMeasuring();
+      next = large.revision;
+      sub = 0;
     }
   }
 

@@ -325,7 +325,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
   }
 
   private boolean insync(Watcher watcher) {
-    return watcher.next > position && watcher.sub == 0;
+    return watcher.next > position && watcher.sub == 0 && watcher.large == null;
   }
 
   void remove(Watcher watcher) {

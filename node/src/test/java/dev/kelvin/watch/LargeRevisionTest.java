@@ -16,6 +16,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Revisions with more in them than an answer takes, or than all clients' answers may together. */
 class LargeRevisionTest extends WatchFixture {
@@ -58,6 +60,58 @@ class LargeRevisionTest extends WatchFixture {
     assertEquals(
         IntStream.range(0, 1000).mapToObj("key%05d"::formatted).toList(), keys(client.events));
     assertTrue(client.events.stream().allMatch(e -> e.getPrevKv().getValue().size() == 1000));
+  }
+
+  private void readAll(List<Client> clients) {
+    for (int i = 0; i < 2000; i++) {
+      catchUp();
+      clients.forEach(client -> assertTrue(client.held <= PART_BYTES));
+      clients.forEach(Client::read);
+    }
+  }
+
+  @Test
+  void thePiecesOfARevisionAddUpToTheLengthOfTheirResponse() {
+    var synced = new Client(watches);
+    synced.watchUnsplit(0);
+    long first = deleteAtOnce(200);
+    long second = deleteAtOnce(300);
+    feed.add(Feed.put("last", ""));
+    feed.apply();
+    var clients = List.of(synced, new Client(watches), new Client(watches));
+    clients.get(1).watchUnsplit(first);
+    clients.get(2).watchUnsplit(second);
+    readAll(clients);
+    assertEquals(
+        List.of(1001, 801, 301), clients.stream().map(client -> client.events.size()).toList());
+    clients.forEach(client -> assertEquals(0, client.owedBytes));
+    assertEquals(0, watches.lagging());
+  }
+
+  @Test
+  void aWatchIsCanceledOnlyAfterTheLastPiece() {
+    var client = new Client(watches);
+    client.watchUnsplit(deleteAtOnce(200));
+    catchUp();
+    client.stream.cancel(0);
+    readAll(List.of(client));
+    assertEquals(200, client.events.size());
+    assertEquals(List.of("whole", "canceled 0"), client.heard.reversed().subList(0, 2).reversed());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aCompactionBetweenThePiecesEndsTheStream(int laterRevisions) {
+    long revision = deleteAtOnce(200);
+    var client = new Client(watches);
+    client.watchUnsplit(revision);
+    catchUp();
+    feed.add(Feed.put("last", ""));
+    feed.add(Feed.compaction(revision + laterRevisions));
+    feed.apply();
+    readAll(List.of(client));
+    assertEquals("ended", client.heard.getLast());
+    assertFalse(client.heard.contains("whole"));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.kelvin.watch;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.proto.etcdserverpb.WatchResponse;
 import dev.kelvin.proto.mvccpb.Event;
 import dev.kelvin.sim.SimStoreDirectory;
 import dev.kelvin.store.Feed;
@@ -27,6 +28,7 @@ abstract class WatchFixture {
     final List<String> heard = new ArrayList<>();
     final List<Event> events = new ArrayList<>();
     long held;
+    long owedBytes;
     int eventOverheadBytes;
     boolean keepsUp;
     private boolean refused;
@@ -42,6 +44,22 @@ abstract class WatchFixture {
     /** Watches all keys from the given one on. */
     void watch(ByteString from, long start) {
       stream.create(new WatchRequest(0, from, ALL, start, false, false, true, false, PART_BYTES));
+    }
+
+    void watchUnsplit(long start) {
+      stream.create(
+          new WatchRequest(0, ALL, ALL, start, false, false, true, false, PART_BYTES, true));
+    }
+
+    @Override
+    public boolean piece(long watch, long revision, List<Event> told, long responseBytes) {
+      long rest =
+          owedBytes
+              + responseBytes
+              - WatchResponse.newBuilder().addAllEvents(told).build().getSerializedSize();
+      boolean taken = events(watch, revision, told, rest != 0);
+      owedBytes = taken ? rest : owedBytes;
+      return taken;
     }
 
     /** Reads all that it was told. */

@@ -304,6 +304,7 @@ public final class LargeRequests {
                     .setKey(range.getKey())
                     .setRangeEnd(range.getRangeEnd())
                     .setStartRevision(revision)
+                    .setFragment(true)
                     .setPrevKv(true))
             .build());
     await(all);

@@ -123,7 +123,7 @@ public final class ElectionObserver {
     watches = opened.get();
     var watch =
         new WatchRequest(
-            0, key, end, from, false, false, false, false, WatchRequest.UNASKED_PART_BYTES);
+            0, key, end, from, false, false, false, false, WatchRequest.MAX_PART_BYTES);
     var refusal = requests.shares().of(caller).watch(watches, watch);
     if (refusal != null) {
       end(refusal);

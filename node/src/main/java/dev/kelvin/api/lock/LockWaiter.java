@@ -234,7 +234,7 @@ final class LockWaiter implements SharedLockKeys.Successor {
 
   private static WatchRequest deletions(ByteString key, long from) {
     return new WatchRequest(
-        0, key, ByteString.EMPTY, from, true, false, false, false, WatchRequest.UNASKED_PART_BYTES);
+        0, key, ByteString.EMPTY, from, true, false, false, false, WatchRequest.MAX_PART_BYTES);
   }
 
   private void woken() {

@@ -29,6 +29,9 @@ final class GatewayResponse {
   /** A longer response is sent in chunks of about this size. */
   private static final int PIECE_BYTES = 128 << 10;
 
+  /** A message of a stream is one chunk at least up to this length. */
+  private static final int CHUNK_BYTES = 4 << 20;
+
   /** Memory for a byte of a response, as it arrives and as text. */
   private static final int EXPANSION = 3;
 
@@ -93,9 +96,10 @@ final class GatewayResponse {
     if (isOver()) {
       return;
     }
+    boolean withinLine = inPieces && message != null;
     if (last.isOk()) {
       response.end(takeText());
-    } else if (stream || !response.headWritten()) {
+    } else if ((stream && !withinLine) || !response.headWritten()) {
       GatewayError.answer(response, last, stream);
     } else {
       // The client must not take a part for the whole.
@@ -133,9 +137,7 @@ final class GatewayResponse {
     int length = arrived.skipBytes(1).readInt();
     message = new ResponseJson(type, length);
     text = Unpooled.buffer();
-    // Each message of a stream is one chunk, as in etcd, because some clients take chunks for
-    // lines.
-    windowBytes = stream ? length : Math.min(length, PIECE_BYTES);
+    windowBytes = stream && fitsOneChunk(length) ? length : Math.min(length, PIECE_BYTES);
     if (stream) {
       writeAscii(text, "{\"result\":");
     }
@@ -144,6 +146,14 @@ final class GatewayResponse {
     }
     inPieces = length > windowBytes;
     return true;
+  }
+
+  /**
+   * As in etcd, a message of a stream is one chunk, because some clients take chunks for lines. But
+   * the events of one revision can take more than all memory.
+   */
+  private boolean fitsOneChunk(int length) {
+    return length <= Math.max(CHUNK_BYTES, plan.pool(Pool.BULK).maxBytes() / 2 / EXPANSION);
   }
 
   /** Takes memory that requests do not need, if there is any. */

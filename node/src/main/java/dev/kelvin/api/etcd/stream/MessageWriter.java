@@ -37,6 +37,9 @@ final class MessageWriter {
 
   private boolean started;
 
+  /** What is missing of a response that comes in pieces. */
+  private int owedBytes;
+
   /**
    * @param whenIdle called when {@link #idle} becomes true again
    */
@@ -65,16 +68,29 @@ final class MessageWriter {
       call.sendHeaders(new Metadata());
     }
     batch.add(response);
-    batchBytes += GrpcFraming.PREFIX_BYTES + response.size();
+    if (begins(response)) {
+      batchBytes += GrpcFraming.PREFIX_BYTES;
+      owedBytes = response.responseBytes();
+    }
+    batchBytes += response.size();
+    owedBytes -= response.size();
     if (batch.size() == 1) {
       loop.execute(this::write);
     }
+  }
+
+  private static boolean begins(StreamMessage response) {
+    return response.responseBytes() != StreamMessage.CONTINUED;
   }
 
   /** Ends the call after the responses that were added. */
   void close(Status status) {
     if (!batch.isEmpty()) {
       loop.execute(() -> close(status));
+    } else if (!call.isCancelled() && owedBytes > 0) {
+      // Clients treat this as "unavailable", and a status within a message as a fault of the
+      // server.
+      wire.breakOff(Http2Error.REFUSED_STREAM);
     } else if (!call.isCancelled()) {
       call.close(status, new Metadata());
     }
@@ -88,11 +104,15 @@ final class MessageWriter {
     }
     var responses = batch;
     int bytes = batchBytes;
+    int begun = 0;
+    for (var response : responses) {
+      begun += begins(response) ? 1 : 0;
+    }
     batch = new ArrayList<>();
     batchBytes = 0;
     writing = true;
     try {
-      wire.write(encode(responses, bytes), responses.size())
+      wire.write(encode(responses, bytes), begun)
           .addListener(
               written -> {
                 // A write fails only if the stream is over.
@@ -112,8 +132,10 @@ final class MessageWriter {
     var buffer = wire.channel().alloc().directBuffer(bytes);
     try {
       for (var response : responses) {
-        // The prefix: not compressed, and the length.
-        buffer.writeByte(0).writeInt(response.size());
+        if (begins(response)) {
+          // The prefix: not compressed, and the length.
+          buffer.writeByte(0).writeInt(response.responseBytes());
+        }
         response.writeTo(buffer);
       }
       return buffer.retain();

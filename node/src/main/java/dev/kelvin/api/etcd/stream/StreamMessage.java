@@ -4,8 +4,16 @@ import com.google.protobuf.MessageLite;
 import dev.kelvin.api.etcd.wire.Encodable;
 import io.netty.buffer.ByteBuf;
 
-/** A response of a gRPC stream that waits to be written. */
+/** A response of a gRPC stream, or a piece of one, that waits to be written. */
 interface StreamMessage {
+  /** The {@link #responseBytes} of a piece that does not begin a response. */
+  int CONTINUED = -1;
+
+  /** Returns the length of the response that begins with this. */
+  default int responseBytes() {
+    return size();
+  }
+
   /** Returns the number of bytes that {@link #writeTo} writes. */
   int size();
 

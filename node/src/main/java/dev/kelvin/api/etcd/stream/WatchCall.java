@@ -1,7 +1,7 @@
 package dev.kelvin.api.etcd.stream;
 
 import static dev.kelvin.api.etcd.wire.RequestParser.parse;
-import static dev.kelvin.watch.WatchRequest.UNASKED_PART_BYTES;
+import static dev.kelvin.watch.WatchRequest.MAX_PART_BYTES;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -207,7 +207,8 @@ public final class WatchCall extends ServerCall.Listener<byte[]>
         request.getFiltersList().contains(WatchCreateRequest.FilterType.NODELETE),
         request.getPrevKv(),
         request.getProgressNotify(),
-        request.getFragment() ? Math.min(fragmentBytes, UNASKED_PART_BYTES) : UNASKED_PART_BYTES);
+        request.getFragment() ? Math.min(fragmentBytes, MAX_PART_BYTES) : MAX_PART_BYTES,
+        !request.getFragment());
   }
 
   /**
@@ -298,11 +299,22 @@ public final class WatchCall extends ServerCall.Listener<byte[]>
 
   @Override
   public boolean events(long watch, long revision, List<Event> events, boolean more) {
-    if (access.state() != checked) {
-      checkRights();
-      return false;
+    return areRightsChecked() && outbox.offer(encoder.response(watch, revision, events, more));
+  }
+
+  @Override
+  public boolean piece(long watch, long revision, List<Event> events, long responseBytes) {
+    return areRightsChecked()
+        && outbox.offer(encoder.piece(watch, revision, events, responseBytes));
+  }
+
+  /** If they are not, this begins their check. */
+  private boolean areRightsChecked() {
+    if (access.state() == checked) {
+      return true;
     }
-    return outbox.offer(encoder.response(watch, revision, events, more));
+    executor.execute(this::endForbidden);
+    return false;
   }
 
   @Override

@@ -43,6 +43,24 @@ public final class WatchEncoder {
     }
   }
 
+  /** Only the first piece of a response has a head, and a length. */
+  private record Piece(byte[] head, byte[] shared, int responseBytes) implements StreamMessage {
+    @Override
+    public int overheadBytes() {
+      return 64;
+    }
+
+    @Override
+    public int size() {
+      return head.length + shared.length;
+    }
+
+    @Override
+    public void writeTo(ByteBuf buffer) {
+      buffer.writeBytes(head).writeBytes(shared);
+    }
+  }
+
   private final ResponseEncoder answers;
   private final RecentEncodings recent = new RecentEncodings();
 
@@ -54,6 +72,25 @@ public final class WatchEncoder {
   StreamMessage response(long watch, long revision, List<Event> events, boolean more) {
     var shared = recent.of(events, new Form(revision, more), () -> encode(revision, events, more));
     return new Response(shared, watch);
+  }
+
+  /** The parameters are those of {@link dev.kelvin.watch.WatchSink#piece}. */
+  StreamMessage piece(long watch, long revision, List<Event> events, long responseBytes) {
+    var shared =
+        recent.of(
+            events,
+            Piece.class,
+            () -> WatchResponse.newBuilder().addAllEvents(events).build().toByteArray());
+    if (responseBytes == 0) {
+      return new Piece(new byte[0], shared, StreamMessage.CONTINUED);
+    }
+    var head =
+        WatchResponse.newBuilder()
+            .setHeader(answers.header(revision))
+            .setWatchId(watch)
+            .build()
+            .toByteArray();
+    return new Piece(head, shared, Math.toIntExact(head.length + responseBytes));
   }
 
   /** Returns the response without a watch ID. */
