@@ -1,13 +1,19 @@
 package dev.kelvin.transport;
 
 import dev.kelvin.owner.Owner;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.util.AttributeKey;
+import io.netty.util.ReferenceCountUtil;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A connection as {@link ClientConnections} counts it. Its server tells it who uses it, and for
@@ -24,12 +30,37 @@ public final class ClientConnection extends ChannelDuplexHandler {
 
   private static final int TLS_BYTES = 6 << 10;
 
+  /** Longer than a write can wait for its turn and for a leader. */
+  private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(20);
+
+  private static final long DRAIN_CHECK_MILLIS = 50;
+
+  /** What a server that takes several calls at once does for an eviction. On the event loop. */
+  public interface Calls {
+    /** Accepts no further calls. */
+    void refuseFurther();
+
+    /** Returns how many accepted calls are not answered yet. */
+    int open();
+  }
+
   private final ClientConnections all;
 
   /** A connection can be chosen for closing before it has an event loop. */
   private final CompletableFuture<Channel> registered = new CompletableFuture<>();
 
-  private Runnable farewell = () -> {};
+  // Used only on the event loop.
+
+  /** Null if the client waits for each answer, as with HTTP/1.1. */
+  private @Nullable Calls calls;
+
+  /** Whether the client has sent something since the last answer. */
+  private boolean unanswered;
+
+  /** Unlike {@link #streams}, this counts on after an eviction. */
+  private int endlessCalls;
+
+  private boolean evicted;
 
   /** When bytes have last passed. */
   volatile long usedNanos = System.nanoTime();
@@ -72,21 +103,27 @@ public final class ClientConnection extends ChannelDuplexHandler {
    */
   public static boolean beginStream(Channel channel) {
     var connection = channel.attr(KEY).get();
-    return connection == null || connection.all.beginStream(connection);
+    if (connection == null) {
+      return true;
+    }
+    boolean room = connection.all.beginStream(connection);
+    connection.endlessCalls += room ? 1 : 0;
+    return room;
   }
 
   public static void endStream(Channel channel) {
     var connection = channel.attr(KEY).get();
     if (connection != null) {
+      connection.endlessCalls--;
       connection.all.endStream(connection);
     }
   }
 
-  /** Sets what runs on the event loop before the connection is closed for lack of room. */
-  public static void beforeEviction(Channel channel, Runnable farewell) {
+  /** Sets how the calls end before the connection is closed for lack of room. */
+  public static void beforeEviction(Channel channel, Calls calls) {
     var connection = channel.attr(KEY).get();
     if (connection != null) {
-      connection.farewell = farewell;
+      connection.calls = calls;
     }
   }
 
@@ -117,21 +154,72 @@ public final class ClientConnection extends ChannelDuplexHandler {
     }
   }
 
-  /** Closes past all handlers. Those of gRPC and TLS would wait for the client. Any thread. */
+  /** Closes when the accepted calls are answered, except those without an end. Any thread. */
   void evict() {
+    onEventLoop(
+        channel -> {
+          evicted = true;
+          if (calls != null) {
+            calls.refuseFurther();
+          }
+          if (isBusy() && channel.isOpen()) {
+            all.drain(this);
+            closeWhenIdle(channel, System.nanoTime() + DRAIN_NANOS);
+          } else {
+            closeNow(channel);
+          }
+        });
+  }
+
+  /** Closes without waiting for calls any longer. Any thread. */
+  void cutOff() {
+    onEventLoop(ClientConnection::closeNow);
+  }
+
+  private void onEventLoop(Consumer<Channel> action) {
     var _ =
-        registered.thenAccept(
-            channel ->
-                channel
-                    .eventLoop()
-                    .execute(
-                        () -> {
-                          try {
-                            farewell.run();
-                          } finally {
-                            channel.unsafe().close(channel.newPromise());
-                          }
-                        }));
+        registered.thenAccept(channel -> channel.eventLoop().execute(() -> action.accept(channel)));
+  }
+
+  private boolean isBusy() {
+    return (calls != null ? calls.open() : unanswered ? 1 : 0) > endlessCalls;
+  }
+
+  private void closeWhenIdle(Channel channel, long deadlineNanos) {
+    long seenNanos = usedNanos;
+    Runnable check =
+        () -> {
+          // An answer that has just been written needs a moment to leave.
+          boolean idle = !isBusy() && usedNanos == seenNanos;
+          if (idle || !channel.isOpen() || System.nanoTime() - deadlineNanos > 0) {
+            closeNow(channel);
+          } else {
+            closeWhenIdle(channel, deadlineNanos);
+          }
+        };
+    var _ = channel.eventLoop().schedule(check, DRAIN_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  /** Closes past all handlers. Those of gRPC and TLS would wait for the client. */
+  private static void closeNow(Channel channel) {
+    channel.unsafe().close(channel.newPromise());
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    if (evicted && calls == null && !unanswered) {
+      // This request is not carried out, so its client can repeat it.
+      ReferenceCountUtil.release(message);
+      return;
+    }
+    unanswered = true;
+    context.fireChannelRead(message);
+  }
+
+  @Override
+  public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+    unanswered &= message instanceof ByteBuf bytes && !bytes.isReadable();
+    var _ = context.write(message, promise);
   }
 
   @Override

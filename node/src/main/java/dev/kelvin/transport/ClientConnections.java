@@ -10,8 +10,10 @@ import dev.kelvin.task.RepeatedWarning;
 import io.netty.channel.Channel;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jboss.logging.Logger;
@@ -29,6 +31,9 @@ public final class ClientConnections {
       new ClientConnections(FileDescriptors.FOR_CLIENTS, MemoryPlan.PROCESS);
 
   private static final Logger LOG = Logger.getLogger(ClientConnections.class);
+
+  /** Bounds the memory of evicted connections that still have calls. */
+  private static final int MAX_DRAINING_DESCRIPTORS = 512;
 
   /** What a node can lack for a connection. */
   public enum Shortage {
@@ -49,6 +54,7 @@ public final class ClientConnections {
   private final long maxDescriptors;
   private final long maxStreamingDescriptors;
   private final long maxClosingDescriptors;
+  private final long maxDrainingDescriptors;
 
   /** Connections without a stream get so much memory even if the pool has none. */
   private final long reserveBytes;
@@ -66,13 +72,19 @@ public final class ClientConnections {
   private final ConnectionsByOwner streaming = new ConnectionsByOwner();
   private final ConnectionsByOwner others = new ConnectionsByOwner();
 
-  /** Those of evicted connections that their event loops have not closed yet. */
+  /** Evicted connections that wait for the ends of their calls. They count as if they stayed. */
+  private final SequencedSet<ClientConnection> draining = new LinkedHashSet<>();
+
+  private long drainingDescriptors;
+
+  /** Those of other evicted connections that their event loops have not closed yet. */
   private long closingDescriptors;
 
   private final List<Runnable> waitingForDescriptors = new ArrayList<>();
 
   public ClientConnections(int descriptors, MemoryPlan plan) {
     maxClosingDescriptors = descriptors / 64;
+    maxDrainingDescriptors = Math.min(descriptors / 16, MAX_DRAINING_DESCRIPTORS);
     maxDescriptors = descriptors - maxClosingDescriptors;
     maxStreamingDescriptors = maxDescriptors - maxDescriptors / 8;
     // Less than what makes the plan overdrawn, which would end watches.
@@ -167,26 +179,63 @@ public final class ClientConnections {
     action.run();
   }
 
-  private void remove(ClientConnection connection) {
-    List<Runnable> due = List.of();
+  /**
+   * Lets an evicted connection finish its calls, and closes another one in its place. New
+   * connections must not wait for that, so if too many do this, the first of them is cut off.
+   */
+  void drain(ClientConnection connection) {
+    var evicted = new ArrayList<Eviction>();
+    var overdue = new ArrayList<ClientConnection>();
+    List<Runnable> due;
     synchronized (this) {
       if (connection.descriptors == 0) {
         return;
       }
-      if (connection.closing) {
+      draining.add(connection);
+      drainingDescriptors += connection.descriptors;
+      closingDescriptors -= connection.descriptors;
+      while (drainingDescriptors > maxDrainingDescriptors) {
+        var first = draining.removeFirst();
+        drainingDescriptors -= first.descriptors;
+        closingDescriptors += first.descriptors;
+        overdue.add(first);
+      }
+      fitDescriptors(evicted);
+      due = takeDue();
+    }
+    overdue.forEach(ClientConnection::cutOff);
+    evicted.forEach(this::close);
+    due.forEach(Runnable::run);
+  }
+
+  private void remove(ClientConnection connection) {
+    List<Runnable> due;
+    synchronized (this) {
+      if (connection.descriptors == 0) {
+        return;
+      }
+      if (draining.remove(connection)) {
+        drainingDescriptors -= connection.descriptors;
+      } else if (connection.closing) {
         closingDescriptors -= connection.descriptors;
       } else {
         groupOf(connection).remove(connection);
       }
       connection.closing = true;
       connection.descriptors = 0;
-      if (closingDescriptors <= maxClosingDescriptors) {
-        due = List.copyOf(waitingForDescriptors);
-        waitingForDescriptors.clear();
-      }
+      due = takeDue();
     }
     memory.shrink(connection.heapBytes);
     due.forEach(Runnable::run);
+  }
+
+  private List<Runnable> takeDue() {
+    if (closingDescriptors > maxClosingDescriptors) {
+      return List.of();
+    }
+    var due = List.copyOf(waitingForDescriptors);
+    waitingForDescriptors.clear();
+    return due;
   }
 
   private ConnectionsByOwner groupOf(ClientConnection connection) {
@@ -202,7 +251,7 @@ public final class ClientConnections {
   }
 
   private void fitDescriptors(List<Eviction> evicted) {
-    while (streaming.descriptors() + others.descriptors() > maxDescriptors) {
+    while (streaming.descriptors() + others.descriptors() + drainingDescriptors > maxDescriptors) {
       evicted.add(takeOut(others.nextToClose(), Shortage.DESCRIPTORS));
     }
   }

@@ -12,6 +12,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -57,6 +58,37 @@ class ClientConnectionsTest {
     assertEquals(List.of(leaked.get(1), leaked.get(3)), closed(leaked));
     assertEquals(2, connections.evictions(Shortage.DESCRIPTORS));
     assertEquals(Map.of(SHOP, 12, BANK, 4), connections.largestOwners(2));
+  }
+
+  private static void waitAMoment(EmbeddedChannel channel) {
+    channel.advanceTimeBy(1, TimeUnit.SECONDS);
+    channel.runPendingTasks();
+  }
+
+  @Test
+  void anAcceptedRequestGetsItsAnswerAndNoFurtherOneIsTaken() {
+    var busy = connect(SHOP, 1).getFirst();
+    busy.writeInbound("request");
+    var idle = connect(SHOP, 16);
+    waitAMoment(busy);
+    assertTrue(busy.isOpen());
+    assertEquals(List.of(idle.getFirst()), closed(idle));
+    busy.writeOutbound("response");
+    busy.writeInbound("another request");
+    assertEquals(List.of("request"), List.copyOf(busy.inboundMessages()));
+    waitAMoment(busy);
+    waitAMoment(busy);
+    assertFalse(busy.isOpen());
+  }
+
+  @Test
+  void requestsThatNeverEndLockNobodyOut() {
+    var stuck = connect(SHOP, 16);
+    stuck.forEach(channel -> channel.writeInbound("half a request"));
+    var calm = connect(BANK, 1);
+    closed(stuck);
+    assertEquals(List.of(stuck.getFirst()), closed(stuck));
+    assertEquals(List.of(), closed(calm));
   }
 
   @Test

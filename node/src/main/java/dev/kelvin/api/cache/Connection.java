@@ -33,7 +33,7 @@ import org.jboss.logging.Logger;
  * <p>The connection reads no further requests while too many are unanswered, or while the client
  * does not read its answers. Its state is confined to its event loop.
  */
-final class Connection extends ChannelInboundHandlerAdapter {
+final class Connection extends ChannelInboundHandlerAdapter implements ClientConnection.Calls {
   private static final Logger LOG = Logger.getLogger(Connection.class);
 
   /** Maximum number of unanswered requests. */
@@ -359,6 +359,17 @@ final class Connection extends ChannelInboundHandlerAdapter {
               ending = true;
               advance();
             });
+  }
+
+  @Override
+  public void refuseFurther() {
+    meter.refuse();
+    ending = true;
+  }
+
+  @Override
+  public int open() {
+    return underWay.size();
   }
 
   /** With TLS, a client can end its side by a message, and leave the TCP connection open. */

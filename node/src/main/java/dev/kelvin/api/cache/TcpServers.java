@@ -150,14 +150,13 @@ public final class TcpServers implements AutoCloseable {
     protected void initChannel(SocketChannel channel) {
       meter.opened();
       channel.closeFuture().addListener(closed -> meter.closed());
-      ClientConnection.beforeEviction(channel, meter::refuse);
       connections.add(channel);
       tls.tcpEntry().ifPresent(entry -> channel.pipeline().addLast(entry));
-      channel
-          .pipeline()
-          .addLast(
-              new Connection(
-                  protocol, requests.shares(), meter, memory.reserveSmall(), bounds.patienceNanos));
+      var connection =
+          new Connection(
+              protocol, requests.shares(), meter, memory.reserveSmall(), bounds.patienceNanos);
+      ClientConnection.beforeEviction(channel, connection);
+      channel.pipeline().addLast(connection);
     }
   }
 

@@ -34,7 +34,19 @@ final class ConnectionOwner extends Http2FrameListenerDecorator {
   @Override
   public void onSettingsRead(ChannelHandlerContext context, Http2Settings settings)
       throws Http2Exception {
-    ClientConnection.beforeEviction(context.channel(), () -> goAway(context));
+    ClientConnection.beforeEviction(
+        context.channel(),
+        new ClientConnection.Calls() {
+          @Override
+          public void refuseFurther() {
+            goAway(context);
+          }
+
+          @Override
+          public int open() {
+            return handler.connection().numActiveStreams();
+          }
+        });
     super.onSettingsRead(context, settings);
   }
 
