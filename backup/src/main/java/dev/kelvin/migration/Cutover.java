@@ -37,8 +37,7 @@ final class Cutover {
   private static final String WAY_ON =
       "etcd may stay fenced: repeat the cutover, or run kelvin migrate abandon";
 
-  private static final String STALE =
-      "it answers reads and watches without Kelvin's writes, and renews leases that Kelvin ends";
+  private static final String STALE = "it answers reads and watches without Kelvin's writes";
 
   private interface Step<T> {
     T run() throws IOException;
@@ -52,9 +51,6 @@ final class Cutover {
 
   /** As they were before the fence. */
   private AuthState users = AuthState.NONE;
-
-  /** The first time at which Kelvin can end one of etcd's leases; empty if there are none. */
-  private Optional<Instant> firstExpiry = Optional.empty();
 
   /** Whether Kelvin may have been told to take writes. */
   private boolean opening;
@@ -76,6 +72,7 @@ final class Cutover {
     switch (status.getState().getPhase()) {
       case DONE -> {
         session.say("Kelvin takes writes already. If etcd still runs, stop it now: " + STALE);
+        new LeaseKeeper(source, target).runUntilRelieved();
         return;
       }
       case FOLLOWING -> rehearse();
@@ -97,13 +94,7 @@ final class Cutover {
     session.say(
         "writes paused for %.1f s. etcd stays fenced. Point all clients at Kelvin, and stop etcd now: %s"
             .formatted((System.nanoTime() - begin) / 1e9, STALE));
-    firstExpiry.ifPresent(
-        time ->
-            session.say(
-                "etcd must be stopped by %s, in %d s: the shortest lease can then end in Kelvin, and a lock can have two holders"
-                    .formatted(
-                        time.truncatedTo(ChronoUnit.SECONDS),
-                        Math.max(0, Instant.now().until(time).toSeconds()))));
+    new LeaseKeeper(source, target).runUntilRelieved();
   }
 
   /** Whatever can fail should do so while etcd still takes writes. */
@@ -136,7 +127,6 @@ final class Cutover {
           || !source.refusesWrites()) {
         throw failure("somebody has lifted the fence");
       }
-      firstExpiry = copy.shortestLease().map(Instant.now()::plus);
       retried(() -> open(copy, keys));
     }
   }

@@ -36,9 +36,16 @@ final class Follower {
   }
 
   /**
-   * Returns when the migration is over. Fails if a cluster does not answer at first, or for long.
+   * Returns when the migration is over, and etcd renews no lease any more. Fails if a cluster does not answer at first, or for long.
    */
   void run() throws IOException {
+    follow();
+    if (target.phase() == MigrationPhase.DONE) {
+      new LeaseKeeper(source, target).runAsFollower();
+    }
+  }
+
+  private void follow() throws IOException {
     if (isOver()) {
       return;
     }

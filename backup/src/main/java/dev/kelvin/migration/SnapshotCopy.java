@@ -30,7 +30,6 @@ final class SnapshotCopy {
 
   private final EtcdFile file;
   private final Target target;
-  private final LongSummaryStatistics leaseSeconds = new LongSummaryStatistics();
   private long changes;
 
   /** Makes sure first that Kelvin can take the users and leases in the end. */
@@ -43,20 +42,14 @@ final class SnapshotCopy {
           Exit.FAILURE,
           "etcd has authentication on, and Kelvin would show its keys to everybody. Lock Kelvin first: --root-password-file, or spec.auth of the KvCluster");
     }
-    file.leases(lease -> leaseSeconds.accept(lease.getTtl()));
-    if (leaseSeconds.getCount() > status.getMaxLeases()) {
+    var leases = new AtomicLong();
+    file.leases(_ -> leases.incrementAndGet());
+    if (leases.get() > status.getMaxLeases()) {
       throw new FailedException(
           Exit.FAILURE,
           "etcd has %d leases, and Kelvin has room for %d: give all members more memory (--memory)"
-              .formatted(leaseSeconds.getCount(), status.getMaxLeases()));
+              .formatted(leases.get(), status.getMaxLeases()));
     }
-  }
-
-  /** Returns the shortest time to live; empty if etcd has no leases. */
-  Optional<Duration> shortestLease() {
-    return leaseSeconds.getCount() == 0
-        ? Optional.empty()
-        : Optional.of(Duration.ofSeconds(leaseSeconds.getMin()));
   }
 
   /**

@@ -41,7 +41,8 @@ public final class MigrateCommands {
             actions,
             "Copies etcd and its further changes, with the same revisions.",
             "Kelvin takes no other writes until the cutover. etcd is not changed.",
-            "Runs until the migration is over, and can be started again."),
+            "After the cutover, it renews etcd's leases in Kelvin until etcd is stopped.",
+            "It can be stopped and started again."),
         command(
             Verb.STATUS,
             actions,
@@ -50,7 +51,8 @@ public final class MigrateCommands {
         command(
             Verb.CUTOVER,
             actions,
-            "Stops the writes of etcd, compares all keys, and opens Kelvin."),
+            "Stops the writes of etcd, compares all keys, and opens Kelvin.",
+            "If no follow runs, it stays to renew etcd's leases in Kelvin until etcd is stopped."),
         command(
             Verb.ABANDON,
             actions,

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code kelvin migrate} between a real etcd and Kelvin. */
 @Tag("beside-others")
@@ -67,29 +68,29 @@ class LiveMigrationIT {
     return Stream.concat(Stream.of(first), last.stream()).toArray(String[]::new);
   }
 
-  private String migrate(String command, int exit, String text) {
+  private void migrate(String command, int exit, String text) {
     var result =
         KelvinCommand.of(node)
             .run(words(options, "migrate", command, "--from=" + etcd.clientAddress()));
     assertEquals(exit, result.exit(), result.err());
     assertTrue((result.err() + result.out()).contains(text), result.err() + result.out());
-    return result.err();
   }
 
   /** Returns when it has copied what there was. */
   private Process follow() throws IOException {
+    return start("follow", "following: ");
+  }
+
+  /** Returns when the command has said a text. */
+  private Process start(String command, String text) throws IOException {
     var follower =
         KelvinCommand.of(node)
-            .process(words(options, "migrate", "follow", "--from=" + etcd.clientAddress()))
+            .process(words(options, "migrate", command, "--from=" + etcd.clientAddress()))
             .start();
     followers.add(follower);
     var said = new ArrayList<String>();
     assertTrue(
-        follower
-            .errorReader()
-            .lines()
-            .peek(said::add)
-            .anyMatch(line -> line.contains("following: ")),
+        follower.errorReader().lines().peek(said::add).anyMatch(line -> line.contains(text)),
         said::toString);
     return follower;
   }
@@ -154,9 +155,8 @@ class LiveMigrationIT {
     etcd.kv().put(Feed.put("last", ""));
     long deletion = etcd.kv().deleteRange(Feed.delete("last", "")).getHeader().getRevision();
     etcd.kv().compact(Feed.compaction(deletion).toBuilder().setPhysical(true).build());
-    Process second;
     try (var overtaken = watch(node, 0)) {
-      second = follow();
+      follow();
       assertTrue(next(overtaken).getCompactRevision() > 0);
     }
     try (var incomplete = watch(node, deletion);
@@ -174,9 +174,11 @@ class LiveMigrationIT {
     awaitEqualRevisions();
 
     migrate("cutover", 0, "phase     done");
-    assertEquals(0, second.waitFor());
     assertRefusesWrites(etcd, ApiError.CORRUPT);
-    assertEquals(MigrationIT.history(etcd), MigrationIT.history(node));
+    var copy = MigrationIT.history(node);
+    // The follower has a lease of its own.
+    copy.remove("lease " + ((etcd.status().getHeader().getClusterId() & Long.MAX_VALUE) | 1));
+    assertEquals(MigrationIT.history(etcd), copy);
     Kv.put(node, "k", "v");
     migrate("cutover", 0, "If etcd still runs, stop it now");
     migrate("abandon", 1, "takes writes already");
@@ -226,6 +228,47 @@ class LiveMigrationIT {
     migrate("cutover", 0, "all 1 keys are equal");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLockLastsInKelvinWhileEtcdRenewsIt(boolean withFollower) throws Exception {
+    startBoth();
+    etcd.leases().leaseGrant(Feed.grant(7, 4));
+    etcd.kv().put(Feed.put("lock", "", 7));
+    var holder =
+        new ProcessBuilder(
+                "etcdctl", "--endpoints=" + etcd.clientAddress(), "lease", "keep-alive", "7")
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    followers.add(holder);
+    var keeper = follow();
+    if (withFollower) {
+      migrate("cutover", 0, "follow renews etcd's leases in Kelvin");
+    } else {
+      keeper.destroyForcibly().waitFor();
+      keeper = start("cutover", "renewing etcd's leases");
+    }
+    node.leases().leaseGrant(Feed.grant(8, 8));
+    node.kv().put(Feed.put("clock", "", 8));
+    awaitExpiry("clock");
+    assertEquals(1, node.kv().range(Feed.range("lock", "")).getCount());
+
+    if (withFollower) {
+      holder.destroyForcibly().waitFor();
+    } else {
+      etcd.kill();
+    }
+    assertTrue(keeper.waitFor(1, TimeUnit.MINUTES));
+    assertEquals(0, keeper.exitValue());
+    awaitExpiry("lock");
+  }
+
+  private void awaitExpiry(String key) {
+    node.await(
+        "the expiry of " + key,
+        Duration.ofMinutes(1),
+        () -> node.kv().range(Feed.range(key, "")).getCount() == 0);
+  }
+
   @Test
   void aClusterThatHasTakenWritesIsRefused() {
     startBoth();
@@ -252,7 +295,7 @@ class LiveMigrationIT {
     migrate("follow", 1, "Lock Kelvin first");
     kelvin.ok(words(ofKelvin, "user", "add", "root:new"));
     kelvin.ok(words(ofKelvin, "auth", "enable"));
-    var follower = follow();
+    follow();
     for (var line :
         List.of(
             "user add ann:pencil",
@@ -261,9 +304,7 @@ class LiveMigrationIT {
             "user grant-role ann r")) {
       old.ok(words(ofEtcd, ("--user=root:old " + line).split(" ")));
     }
-    var said = migrate("cutover", 0, "phase     done");
-    assertTrue(said.matches("(?s).*etcd must be stopped by \\S+Z, in 5\\d\\d s: .*"), said);
-    assertEquals(0, follower.waitFor());
+    migrate("cutover", 0, "follow renews etcd's leases in Kelvin");
     assertEquals("k\nv\n", kelvin.ok(words(ofKelvin, "--user=ann:pencil", "get", "k")));
     kelvin.ok(words(ofKelvin, "--user=root:new", "lease", "revoke", "7"));
     assertEquals("", kelvin.ok(words(ofKelvin, "--user=ann:pencil", "get", "k")));

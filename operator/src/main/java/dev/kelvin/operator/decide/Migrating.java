@@ -41,13 +41,20 @@ final class Migrating implements Concern {
     }
     if (tasks.migration().isEmpty()) {
       return Stream.of(Task.FOLLOW, Task.CUTOVER, Task.ABANDON)
+          .filter(task -> !(task == Task.FOLLOW && renewsLeases(view, State.RUNNING)))
           .flatMap(task -> TaskSteps.delete(view, task).stream())
           .findFirst();
     }
     var migration = tasks.migration().get();
     boolean over = phase(view) == Phase.DONE || phase(view) == Phase.ABANDONED;
     return TaskSteps.keep(view, Task.FOLLOW, !over && !migration.abandon())
+        .filter(_ -> !renewsLeases(view, State.RUNNING) && !renewsLeases(view, State.WAITING))
         .or(() -> migration.abandon() ? abandon(view) : cutOver(view, migration));
+  }
+
+  /** After the cutover, the follower renews etcd's leases. It exits when etcd is stopped. */
+  private static boolean renewsLeases(View view, State state) {
+    return phase(view) == Phase.DONE && view.facts().tasks().is(Task.FOLLOW, state);
   }
 
   private static Optional<Step> cutOver(View view, Migration migration) {

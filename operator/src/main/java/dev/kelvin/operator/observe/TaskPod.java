@@ -111,6 +111,11 @@ public record TaskPod(HasMetadata owner, Optional<Pod> pod) {
         .flatMap(end -> BackupJson.read(end.getMessage(), WriterStatus.Snapshot.class));
   }
 
+  /** Whether the command has exited with 0, even if its Deployment has started it again. */
+  boolean hasFinished() {
+    return container().flatMap(Troubles::lastEnd).filter(end -> end.getExitCode() == 0).isPresent();
+  }
+
   boolean hasRunLong(Instant now) {
     return container()
         .map(ContainerStatus::getState)

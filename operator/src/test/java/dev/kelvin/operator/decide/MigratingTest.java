@@ -1,5 +1,6 @@
 package dev.kelvin.operator.decide;
 
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -39,9 +40,20 @@ class MigratingTest {
   void theClusterIsReadyOnlyAfterTheCutover() {
     assertEquals("Migrating", given.condition(Condition.Type.READY).reason());
     given.phase = Phase.DONE;
-    assertEquals(new Step.DeleteTask(Task.FOLLOW), given.step());
-    given.runs.clear();
     assertTrue(given.condition(Condition.Type.READY).holds());
+  }
+
+  @Test
+  void theFollowerRenewsLeasesUntilItExitsAlsoWithoutItsSpec() {
+    given.phase = Phase.DONE;
+    var deletion = new Step.DeleteTask(Task.FOLLOW);
+    for (var migration : List.of(given.migration, Optional.<Migration>empty())) {
+      given.migration = migration;
+      run(Task.FOLLOW, State.RUNNING);
+      assertNotEquals(deletion, given.step());
+      run(Task.FOLLOW, State.SUCCEEDED);
+      assertEquals(deletion, given.step());
+    }
   }
 
   @Test
