@@ -89,6 +89,24 @@ class EtcdSetupsIT {
   }
 
   @Test
+  void aServiceIsReadyOnlyWhenItsClusterServes() throws Exception {
+    var systemd = new ProcessBuilder("python3", "-c", SYSTEMD, dir + "/notify").start();
+    try (var first = node("n1");
+        var second = node("n2");
+        var told = systemd.inputReader(UTF_8)) {
+      assertEquals("bound", told.readLine());
+      var both = EtcdProcess.initialCluster(List.of(first, second));
+      first.start(both).awaitOutput("Serving: ");
+      assertEquals(503, first.httpStatus("/health"));
+      assertTrue(systemd.isAlive(), "told too early");
+      second.start(both);
+      assertEquals("READY=1", told.readLine());
+    } finally {
+      systemd.destroyForcibly();
+    }
+  }
+
+  @Test
   void aServiceServesAtAllItsUrlsAndStopsCleanly() throws Exception {
     var ca = new TestCa(dir, "ca");
     var issued = ca.issue("my_etcd");

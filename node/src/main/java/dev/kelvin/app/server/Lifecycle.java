@@ -42,7 +42,7 @@ public class Lifecycle {
         FrameworkSettings.httpAddress(launch.options()),
         addresses.cache().map(at -> ", cache protocol on " + at).orElse(""),
         addresses.json().map(at -> ", JSON on " + at).orElse(""));
-    ServiceManager.ready();
+    launch.running().whenCaughtUp(() -> Thread.startVirtualThread(ServiceManager::ready));
     // etcd's words, for which tools wait.
     launch.running().whenCaughtUp(() -> LOG.info("ready to serve client requests"));
     launch.whenServing().run();
