@@ -215,6 +215,9 @@ public record ApiError(int code, String text) {
   public static final ApiError MIGRATING =
       failedPrecondition(
           "this cluster is a copy of an etcd, and takes no writes before kelvin migrate cutover");
+  public static final ApiError INCOMPLETE_COPY =
+      failedPrecondition(
+          "this cluster is still copying an etcd, and lacks keys; read from etcd, or wait for kelvin migrate follow");
   public static final ApiError REPLAY_CONFLICT =
       failedPrecondition("the records do not follow those that the cluster has");
 

@@ -12,7 +12,9 @@ import dev.kelvin.login.Caller;
 import dev.kelvin.memory.Pool;
 import dev.kelvin.replica.Replica;
 import dev.kelvin.request.Description;
+import dev.kelvin.runtime.LocalMember;
 import dev.kelvin.runtime.Node;
+import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Standbys;
 import dev.kelvin.trace.Trace;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -217,6 +219,18 @@ public final class Admission {
             exchange.refuse(refusal);
           }
         });
+  }
+
+  /**
+   * Whether a migration is among the revisions that etcd has compacted. The store then lacks the
+   * keys that change later, which is a state that etcd never had.
+   */
+  boolean isIncompleteCopy() {
+    var reader = node.member().map(LocalMember::reader).orElse(null);
+    return reader != null
+        && Journals.isCopy(reader.journal())
+        && reader.compactRevision() >= reader.revision()
+        && reader.revision() < reader.journal().getMigration().getSourceRevision();
   }
 
   /** Returns why the cluster is no primary, as far as this member knows. */

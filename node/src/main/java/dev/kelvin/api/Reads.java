@@ -6,6 +6,7 @@ import dev.kelvin.api.check.Access;
 import dev.kelvin.api.check.CheckedRead;
 import dev.kelvin.api.check.RequestChecks;
 import dev.kelvin.api.read.RangeRead;
+import dev.kelvin.error.ApiError;
 import dev.kelvin.memory.Pool;
 import dev.kelvin.proto.etcdserverpb.AlarmRequest;
 import dev.kelvin.proto.etcdserverpb.AlarmResponse;
@@ -81,6 +82,10 @@ public final class Reads {
    * Runs an action if the client may read. Its right is checked again if users change meanwhile.
    */
   void checkedRead(Request<?> request, Exchange exchange, Consumer<Exchange> action) {
+    if (admission.isIncompleteCopy() && !namesRevision(request.message())) {
+      exchange.refuse(ApiError.INCOMPLETE_COPY);
+      return;
+    }
     var state = access.state();
     if (!state.enabled()) {
       action.accept(exchange);
@@ -92,6 +97,11 @@ public final class Reads {
     } else {
       exchange.refuse(refusal);
     }
+  }
+
+  /** The migration itself reads so. */
+  private static boolean namesRevision(MessageLite request) {
+    return request instanceof RangeRequest range && range.getRevision() > 0;
   }
 
   public void hash(HashKVRequest request, Exchange exchange) {

@@ -12,9 +12,13 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.AlarmRequest;
 import dev.kelvin.proto.etcdserverpb.AlarmType;
 import dev.kelvin.proto.etcdserverpb.WatchResponse;
+import dev.kelvin.proto.migration.MigrationGrpc;
+import dev.kelvin.proto.migration.ReplayRequest;
+import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.store.Feed;
 import dev.kelvin.store.RandomRequests;
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,7 +102,9 @@ class LiveMigrationIT {
   private void awaitEqualRevisions() {
     long revision = MigrationIT.revision(etcd);
     node.await(
-        "etcd's revision", Duration.ofMinutes(1), () -> MigrationIT.revision(node) == revision);
+        "etcd's revision",
+        Duration.ofMinutes(1),
+        () -> node.status().getHeader().getRevision() == revision);
   }
 
   private static void assertRefusesWrites(ServerProcess server, ApiError error) {
@@ -267,6 +273,39 @@ class LiveMigrationIT {
         "the expiry of " + key,
         Duration.ofMinutes(1),
         () -> node.kv().range(Feed.range(key, "")).getCount() == 0);
+  }
+
+  @Test
+  void readsAreRefusedWhileTheCopyLacksKeys() {
+    node.start("--bootstrap").awaitReady();
+    var channel = NettyChannelBuilder.forTarget(node.clientAddress()).usePlaintext().build();
+    try {
+      var migration = MigrationGrpc.newBlockingStub(channel);
+      var request = ReplayRequest.newBuilder().setSourceClusterId(1).setSourceRevision(9);
+      migration.replay(request.build());
+      var kv =
+          KeyValue.newBuilder()
+              .setKey(Feed.bytes("k"))
+              .setCreateRevision(5)
+              .setModRevision(5)
+              .setVersion(1);
+      request.setAfterRevision(1).addRecordsBuilder().setRevision(5).setCompactedRevision(5);
+      request.addRecordsBuilder().setRevision(5).setEvent(kv);
+      migration.replay(request.build());
+      var refusal = assertThrows(StatusRuntimeException.class, () -> Kv.read(node, "k"));
+      assertEquals(ApiError.INCOMPLETE_COPY.text(), refusal.getStatus().getDescription());
+
+      request
+          .setAfterRevision(5)
+          .clearRecords()
+          .addRecordsBuilder()
+          .setRevision(6)
+          .setEvent(kv.setModRevision(6).setVersion(2));
+      migration.replay(request.build());
+      assertEquals("", Kv.read(node, "k"));
+    } finally {
+      channel.shutdownNow();
+    }
   }
 
   @Test
