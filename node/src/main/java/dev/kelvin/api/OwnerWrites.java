@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import dev.kelvin.api.call.Answers;
 import dev.kelvin.api.call.Exchange;
 import dev.kelvin.api.call.ForwardingExchange;
+import dev.kelvin.api.call.StreamedResponse;
 import dev.kelvin.api.check.RequestMemory;
 import dev.kelvin.api.check.WriteLoad;
 import dev.kelvin.cli.Bytes;
@@ -207,6 +208,18 @@ final class OwnerWrites {
       }
       end();
       exchange.done(outcome);
+    }
+
+    @Override
+    public boolean takesPieces() {
+      return exchange.takesPieces();
+    }
+
+    @Override
+    public void done(StreamedResponse answer) {
+      usage.charge(Work.ofChanges(Math.max(0, deletedKeys(answer.frame()) - 1), 0));
+      end();
+      exchange.done(answer);
     }
 
     @Override

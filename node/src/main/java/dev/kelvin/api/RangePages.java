@@ -230,7 +230,7 @@ public final class RangePages {
     if (keys == null) {
       // The client may never read the end.
       sorted.close();
-      last(sorted.frame());
+      last((RangeResponse) sorted.frame());
     } else {
       audience.part(keys, false);
     }

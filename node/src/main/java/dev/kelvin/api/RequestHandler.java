@@ -93,6 +93,7 @@ public final class RequestHandler {
         .responses
         .measure(
             (reader, _, _) -> length.applyAsLong(reader),
+            false,
             Effort.SHORT,
             0,
             exchange,

@@ -66,7 +66,7 @@ public final class Share {
     this.usage = usage;
     this.node = node;
     this.answers = answers;
-    store = new StoreReads(node, threads);
+    store = new StoreReads(node, threads, answers.patience());
     ranges = new RangeRead.Context(node, threads, answers, limits.maxRequestBytes());
     responses = new WriteResponses(store, answers);
     decoded = new RequestMemory(memory().pool(Pool.REQUESTS));

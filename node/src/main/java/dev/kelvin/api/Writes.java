@@ -243,6 +243,7 @@ public final class Writes {
     } else {
       responses.measure(
           (now, most, effort) -> WriteResponseSizes.length(answer, now, most, effort),
+          exchange.takesPieces(),
           Effort.BRIEF,
           waiting,
           exchange,

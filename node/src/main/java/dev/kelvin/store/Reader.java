@@ -50,7 +50,8 @@ public interface Reader {
    * Executes a transaction that has no operations but ranges. The response shows the state at one
    * revision. This can take long.
    *
-   * @return {@link Outcome.Done} with a TxnResponse, or {@link Outcome.Failed}
+   * @return {@link Outcome.Done} with a TxnResponse, {@link Outcome.Unread} for a long one, or
+   *     {@link Outcome.Failed}
    */
   Outcome txn(TxnRequest request);
 

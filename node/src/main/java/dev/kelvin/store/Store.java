@@ -197,12 +197,7 @@ public final class Store implements StateMachine, Reader {
 
   @Override
   public Outcome txn(TxnRequest request) {
-    return use(
-        state -> {
-          try (var source = DatabaseSource.ranges(state.database())) {
-            return ReadOnlyTxn.run(source, request, meter);
-          }
-        });
+    return use(state -> ReadOnlyTxn.run(state.database(), request, meter));
   }
 
   @Override

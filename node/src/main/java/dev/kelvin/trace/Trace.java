@@ -142,6 +142,11 @@ public final class Trace {
 
   public void done(Outcome outcome) {
     answered = true;
+    sends(outcome);
+  }
+
+  /** For a response that is still being sent. */
+  public void sends(Outcome outcome) {
     compareFailed = outcome instanceof Outcome.Done(TxnResponse txn) && !txn.getSucceeded();
     revision =
         switch (outcome) {
@@ -153,11 +158,6 @@ public final class Trace {
           case Outcome.Done(LeaseRevokeResponse revoke) -> revoke.getHeader().getRevision();
           default -> revision;
         };
-  }
-
-  /** For a response that is still being sent. */
-  public void revision(long read) {
-    revision = read;
   }
 
   /** For a response without a revision. */

@@ -84,6 +84,11 @@ public interface Exchange {
    */
   default void expect(int bytes) {}
 
+  /** Whether the response to a transaction or a deletion may be a {@link StreamedResponse}. */
+  default boolean takesPieces() {
+    return false;
+  }
+
   /**
    * Gives up the place that a write has among those on their way through the log, because it goes
    * on with a long read. Any thread.

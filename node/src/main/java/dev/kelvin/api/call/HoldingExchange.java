@@ -23,6 +23,11 @@ public record HoldingExchange(Exchange exchange, Reservation memory) implements 
   }
 
   @Override
+  public boolean takesPieces() {
+    return exchange.takesPieces();
+  }
+
+  @Override
   public void done(StreamedResponse answer) {
     memory.close();
     exchange.done(answer);

@@ -1,6 +1,6 @@
 package dev.kelvin.api.call;
 
-import dev.kelvin.memory.Reservation;
+import com.google.protobuf.Message;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.store.model.Effort;
 import dev.kelvin.store.model.Outcome;
@@ -17,6 +17,9 @@ import org.jboss.logging.Logger;
  * executor, and closes the response at the end.
  */
 public final class StreamedResponse implements AutoCloseable {
+  /** Some clients read the length of a gRPC message as a signed number. 1 KiB is for the header. */
+  public static final int MAX_BYTES = Integer.MAX_VALUE - (1 << 10);
+
   /** The next piece may be read while at most so many bytes are not sent yet. */
   public static final int PIECE = 256 << 10;
 
@@ -32,29 +35,47 @@ public final class StreamedResponse implements AutoCloseable {
   private final ReadPool pool;
   private final Executor executor;
   private final Duration patience;
-  private final Reservation memory;
-  private final RangeResponse frame;
-  private final long bytes;
+  private final Runnable release;
+  private final Message frame;
+  private final RangeCursor.Progress measured;
   private final AtomicBoolean closed = new AtomicBoolean();
 
+  /**
+   * @param release frees the memory of the response
+   */
   public StreamedResponse(
       RangeCursor cursor,
-      long bytes,
+      RangeCursor.Progress measured,
       ReadPool pool,
       Executor executor,
       Duration patience,
-      Reservation memory) {
+      Runnable release) {
     this.cursor = cursor;
     this.pool = pool;
     this.executor = executor;
     this.patience = patience;
-    this.memory = memory;
-    this.bytes = bytes;
-    frame = (RangeResponse) ((Outcome.Done) cursor.outcome()).response();
+    this.release = release;
+    this.measured = measured;
+    frame = (Message) ((Outcome.Done) cursor.outcome()).response();
   }
 
-  /** Returns the response without its keys. */
-  public RangeResponse frame() {
+  /** One piece is being sent while the next is read, which can end with the largest value. */
+  public static long piecesBytes(int largestBytes) {
+    return 2L * PIECE + largestBytes;
+  }
+
+  /** The most memory that the response takes at a time. */
+  public long heldBytes() {
+    return 2L * frame.getSerializedSize()
+        + measured.heldBytes()
+        + Math.min(2 * measured.bytes(), piecesBytes(measured.largestBytes()));
+  }
+
+  /**
+   * Returns the response without the keys of its pieces. Unless it is that to a range, it has a
+   * {@link dev.kelvin.store.model.Gap} in each of their places.
+   */
+  public Message frame() {
     return frame;
   }
 
@@ -65,7 +86,7 @@ public final class StreamedResponse implements AutoCloseable {
 
   /** Length of all pieces together. */
   public long bytes() {
-    return bytes;
+    return measured.bytes();
   }
 
   /**
@@ -110,6 +131,6 @@ public final class StreamedResponse implements AutoCloseable {
 
   private void end() {
     cursor.close();
-    memory.close();
+    release.run();
   }
 }

@@ -32,6 +32,11 @@ public record CheckedRead(MessageLite request, Exchange exchange, Access access,
   }
 
   @Override
+  public boolean takesPieces() {
+    return exchange.takesPieces();
+  }
+
+  @Override
   public void done(StreamedResponse answer) {
     var refusal = refusal();
     if (refusal == null) {

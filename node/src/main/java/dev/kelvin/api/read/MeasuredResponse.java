@@ -3,6 +3,7 @@ package dev.kelvin.api.read;
 import dev.kelvin.api.call.Exchange;
 import dev.kelvin.api.call.ForwardingExchange;
 import dev.kelvin.api.call.ResponseLimits;
+import dev.kelvin.api.call.StreamedResponse;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.memory.Reservation;
 import dev.kelvin.store.model.Outcome;
@@ -81,6 +82,26 @@ final class MeasuredResponse implements ForwardingExchange {
       whenLeft(patience, growth::close);
     }
     exchange.done(outcome);
+  }
+
+  @Override
+  public boolean takesPieces() {
+    return exchange.takesPieces();
+  }
+
+  @Override
+  public void done(StreamedResponse answer) {
+    // Twice the measured size is reserved.
+    long grown = answer.heldBytes() - 2 * measuredBytes;
+    if (grown > ResponseLimits.FREE_BYTES && !take(grown)) {
+      answer.close();
+      refuse(ApiError.ANSWER_TOO_LONG);
+      return;
+    }
+    if (answer()) {
+      whenLeft(patience, growth::close);
+    }
+    exchange.done(answer);
   }
 
   @Override

@@ -31,9 +31,6 @@ public final class RangeRead {
   /** What all reads of a node share. */
   public record Context(Node node, ReadPool threads, ResponseLimits limits, int maxValueBytes) {}
 
-  /** Some clients read the length of a gRPC message as a signed number. 1 KiB is for the header. */
-  private static final int MAX_RESPONSE_BYTES = Integer.MAX_VALUE - (1 << 10);
-
   /** For the state of the store that a cursor keeps. */
   private static final int CURSOR_BYTES = 16 << 10;
 
@@ -141,28 +138,26 @@ public final class RangeRead {
     }
     if (hold(
         progress.heldBytes()
-            + (progress.isLong() ? piecesBytes(context.maxValueBytes) : CURSOR_BYTES))) {
+            + (progress.isLong()
+                ? StreamedResponse.piecesBytes(context.maxValueBytes)
+                : CURSOR_BYTES))) {
       resume();
     }
   }
 
-  /** One piece is being sent while the next is read, which can end with the largest value. */
-  private static long piecesBytes(int largestBytes) {
-    return 2L * StreamedResponse.PIECE + largestBytes;
-  }
-
   private void sendInPieces(RangeCursor measured, RangeCursor.Progress progress) {
-    if (progress.bytes() > MAX_RESPONSE_BYTES) {
-      fail(ApiError.answerTooLong(progress.bytes(), MAX_RESPONSE_BYTES));
-    } else if (holdOnly(progress.heldBytes() + piecesBytes(progress.largestBytes()))) {
+    if (progress.bytes() > StreamedResponse.MAX_BYTES) {
+      fail(ApiError.answerTooLong(progress.bytes(), StreamedResponse.MAX_BYTES));
+    } else if (holdOnly(
+        progress.heldBytes() + StreamedResponse.piecesBytes(progress.largestBytes()))) {
       var response =
           new StreamedResponse(
               measured,
-              progress.bytes(),
+              progress,
               context.threads,
               exchange.executor(),
               context.limits.patience(),
-              memory);
+              memory::close);
       exchange.executor().execute(() -> exchange.done(response));
     }
   }

@@ -10,6 +10,7 @@ import dev.kelvin.store.Reader;
 import dev.kelvin.store.model.Cancellation;
 import dev.kelvin.store.model.Effort;
 import dev.kelvin.store.model.Outcome;
+import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -22,8 +23,15 @@ public final class StoreReads {
 
   private final Node node;
   private final ReadPool pool;
+  private final Duration patience;
 
-  public StoreReads(Node node, ReadPool pool) {
+  /**
+   * Uses the threads of one owner.
+   *
+   * @param patience how long a client may receive nothing of a long response
+   */
+  public StoreReads(Node node, ReadPool pool, Duration patience) {
+    this.patience = patience;
     this.node = node;
     this.pool = pool;
   }
@@ -57,25 +65,9 @@ public final class StoreReads {
     inPool(task -> pool.resume(effort, task), exchange, work, then);
   }
 
-  /**
-   * Answers a transaction that has taken effect. Its state is released even if the client is gone.
-   */
+  /** Answers a request that has taken effect. Its state is released even if the client is gone. */
   public void finish(Outcome.Unread outcome, Exchange exchange) {
-    Runnable read =
-        () -> {
-          try (outcome) {
-            Function<Reader, Outcome> work =
-                _ ->
-                    exchange.gone()
-                        ? new Outcome.Failed(ApiError.TIMEOUT)
-                        : exchange.charge(outcome.read());
-            exchange.executor().execute(carryOut(exchange, work, answer(exchange)));
-          }
-        };
-    if (!pool.resume(Effort.LONG, read)) {
-      outcome.close();
-      exchange.refuse(ApiError.TIMEOUT);
-    }
+    new LateRanges(node, pool, patience, outcome, exchange).resume();
   }
 
   /** As {@link #inPool}, for a read of the whole store. */
@@ -90,8 +82,14 @@ public final class StoreReads {
     inPool(pool::offerWhole, exchange, work, then);
   }
 
-  private static Consumer<Outcome> answer(Exchange exchange) {
-    return outcome -> Answers.give(exchange, outcome);
+  private Consumer<Outcome> answer(Exchange exchange) {
+    return outcome -> {
+      if (outcome instanceof Outcome.Unread unread) {
+        finish(unread, exchange);
+      } else {
+        Answers.give(exchange, outcome);
+      }
+    };
   }
 
   private <T> void inPool(

@@ -21,6 +21,12 @@ public final class WriteResponses {
     long measure(Reader reader, long maxBytes, Effort effort);
   }
 
+  /**
+   * A longer response that is sent in pieces counts as this. Twice as much holds its brief ranges,
+   * the rows of one sort, and two pieces.
+   */
+  private static final long PIECEWISE_BYTES = 6 << 20;
+
   private final StoreReads store;
   private final ResponseLimits limits;
   private final MemoryPool pool;
@@ -34,22 +40,28 @@ public final class WriteResponses {
   /**
    * Measures a response, and then goes on as {@link #reserve}.
    *
+   * @param inPieces whether a long response is read while it is sent
    * @param effort the first with which the response is measured
    */
   public void measure(
-      Length length, Effort effort, int requestBytes, Exchange exchange, Consumer<Exchange> write) {
-    long maxBytes = pool.maxBytes() / 2;
+      Length length,
+      boolean inPieces,
+      Effort effort,
+      int requestBytes,
+      Exchange exchange,
+      Consumer<Exchange> write) {
+    long maxBytes = Math.min(pool.maxBytes() / 2, inPieces ? PIECEWISE_BYTES : Long.MAX_VALUE);
     store.inPool(
         effort,
         exchange,
         reader -> length.measure(reader, maxBytes, effort),
         bytes -> {
           if (bytes < 0) {
-            measure(length, effort.next(), requestBytes, exchange, write);
-          } else if (bytes > maxBytes) {
+            measure(length, inPieces, effort.next(), requestBytes, exchange, write);
+          } else if (bytes > maxBytes && !inPieces) {
             exchange.refuse(ApiError.answerTooLong(bytes, maxBytes));
           } else {
-            reserve(bytes, effort, requestBytes, exchange, write);
+            reserve(Math.min(bytes, maxBytes), effort, requestBytes, exchange, write);
           }
         });
   }

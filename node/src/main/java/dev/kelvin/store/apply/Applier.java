@@ -79,9 +79,9 @@ public final class Applier {
   private Principal client;
 
   /**
-   * Maximum bytes of keys and values in one answer. The servers measure an answer before they
-   * propose the request, and admit at most a sixteenth of the heap. So it exceeds this limit only
-   * if the data have grown since then.
+   * Maximum bytes of keys and values in an answer that is not sent in pieces. The servers measure
+   * an answer before they propose the request, and admit at most a sixteenth of the heap. So it
+   * exceeds this limit only if the data have grown since then.
    */
   public static final long MAX_ANSWER =
       Math.clamp(MemoryPlan.PROCESS.heapBytes() / 8, 32 << 20, 1 << 30);

@@ -53,13 +53,11 @@ final class KeyCommands {
     if (error != null) {
       return new Outcome.Failed(error);
     }
-    var previous = write(request);
-    if (response == null) {
-      return null;
+    if (response != null && request.getPrevKv()) {
+      return response.of(write(request, response));
     }
-    return request.getPrevKv()
-        ? response.of(answer(request, previous, response))
-        : new Outcome.PutDone(revisions.soFar());
+    write(request);
+    return response == null ? null : new Outcome.PutDone(revisions.soFar());
   }
 
   /**
@@ -121,8 +119,7 @@ final class KeyCommands {
     }
   }
 
-  /** Puts a key, and returns its previous version. Its value may not be loaded. */
-  @Nullable Version write(PutRequest request) {
+  void write(PutRequest request) {
     var key = request.getKey();
     counts.put(key.size() + request.getValue().size());
     var previous = state.current(key);
@@ -135,15 +132,15 @@ final class KeyCommands {
     long lease =
         request.getIgnoreLease() ? previous == null ? 0 : previous.lease() : request.getLease();
     revisions.put(key, value, lease, previous);
-    return previous;
   }
 
-  PutResponse answer(PutRequest request, @Nullable Version previous, Response response) {
-    var answer = PutResponse.newBuilder().setHeader(Applier.header(revisions.soFar()));
-    if (request.getPrevKv() && previous != null) {
-      response.previous(request.getKey(), previous, answer::setPrevKv);
+  PutResponse write(PutRequest request, Response response) {
+    var answer = PutResponse.newBuilder();
+    if (request.getPrevKv()) {
+      response.previous(request.getKey(), ByteString.EMPTY).forEach(answer::setPrevKv);
     }
-    return answer.build();
+    write(request);
+    return answer.setHeader(Applier.header(revisions.soFar())).build();
   }
 
   /**
@@ -157,12 +154,12 @@ final class KeyCommands {
       @Nullable Response response) {
     counts.delete();
     var answer = DeleteRangeResponse.newBuilder();
+    if (response != null && request.getPrevKv()) {
+      answer.addAllPrevKvs(response.previous(request.getKey(), request.getRangeEnd()));
+    }
     BiConsumer<ByteString, Version> delete =
         (key, version) -> {
           answer.setDeleted(answer.getDeleted() + 1);
-          if (response != null && request.getPrevKv()) {
-            response.previous(key, version, answer::addPrevKvs);
-          }
           revisions.delete(key, version);
         };
     parts.forEach(part -> visit(part, revision, delete));

@@ -72,6 +72,16 @@ record PinnedSource(
   }
 
   @Override
+  public int valueSize(Version version) {
+    return version.value() == null ? rows.valueSize(version) : version.value().size();
+  }
+
+  @Override
+  public void pause() {
+    rows.pause();
+  }
+
+  @Override
   public void close() {
     rows.close();
   }

@@ -1,13 +1,16 @@
 package dev.kelvin.store.apply;
 
-import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.etcdserverpb.TxnResponse;
 import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.model.RangeCursor;
 import dev.kelvin.store.model.StoreMeter;
 import dev.kelvin.store.read.Compares;
+import dev.kelvin.store.read.PinnedRange;
 import dev.kelvin.store.read.Ranges;
+import dev.kelvin.store.scan.CachedDatabase;
+import dev.kelvin.store.scan.DatabaseSource;
 import dev.kelvin.store.scan.Source;
 import java.util.stream.Stream;
 
@@ -36,7 +39,23 @@ public final class ReadOnlyTxn {
   }
 
   /** As {@link dev.kelvin.store.Reader#txn}. */
-  public static Outcome run(Source state, TxnRequest request, StoreMeter meter) {
+  public static Outcome run(CachedDatabase database, TxnRequest request, StoreMeter meter) {
+    var unread = new UnreadRanges(database);
+    Outcome outcome = null;
+    try {
+      var state = DatabaseSource.ranges(database);
+      unread.whenClosed(state::close);
+      outcome = run(state, request, meter, unread);
+      return outcome;
+    } finally {
+      if (!(outcome instanceof Outcome.Unread)) {
+        unread.close();
+      }
+    }
+  }
+
+  private static Outcome run(
+      Source state, TxnRequest request, StoreMeter meter, UnreadRanges unread) {
     long now = state.revision();
     boolean succeeded = new Compares(state, now).hold(request);
     var ranges = Txn.branch(request, succeeded).stream().map(RequestOp::getRequestRange).toList();
@@ -47,16 +66,23 @@ public final class ReadOnlyTxn {
       }
     }
     var response = TxnResponse.newBuilder().setHeader(Applier.header(now)).setSucceeded(succeeded);
-    long bytesLeft = Applier.MAX_ANSWER;
+    long bytesLeft = RangeCursor.SHORT_BYTES;
+    boolean gaps = false;
     for (var range : ranges) {
       meter.range();
-      var answer = Ranges.answer(state, range, now, bytesLeft);
-      if (answer == null || answer.getSerializedSize() > bytesLeft) {
-        return new Outcome.Failed(ApiError.ANSWER_TOO_LONG);
+      var pinned = new PinnedRange(state, range, now);
+      var answer = gaps || bytesLeft < 0 ? null : pinned.whole(bytesLeft);
+      if (answer == null) {
+        gaps = true;
+        unread.add(pinned);
+      } else {
+        bytesLeft -= answer.getSerializedSize();
       }
-      bytesLeft -= answer.getSerializedSize();
-      response.addResponsesBuilder().setResponseRange(answer);
+      response.addResponsesBuilder().setResponseRange(answer == null ? UnreadRanges.GAP : answer);
     }
-    return new Outcome.Done(response.build());
+    state.pause();
+    return gaps
+        ? unread.of(response.build(), Applier.MAX_ANSWER)
+        : new Outcome.Done(response.build());
   }
 }

@@ -1,17 +1,15 @@
 package dev.kelvin.store.apply;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.MessageLite;
-import dev.kelvin.error.ApiError;
+import com.google.protobuf.Message;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
-import dev.kelvin.proto.etcdserverpb.TxnResponse;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.store.model.Forecast;
 import dev.kelvin.store.model.Outcome;
-import dev.kelvin.store.model.Version;
+import dev.kelvin.store.read.PinnedRange;
 import dev.kelvin.store.read.Ranges;
-import java.util.function.Consumer;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +32,7 @@ final class Response {
   private final Revisions revisions;
   private final Supplier<UnreadRanges> later;
 
-  /** Negative once the response is too long. */
-  private long bytesLeft = Applier.MAX_ANSWER;
-
+  private long readBytes;
   private long keysLeft = BRIEF_KEYS;
   private @Nullable UnreadRanges unread;
 
@@ -46,24 +42,32 @@ final class Response {
     this.later = later;
   }
 
-  /** Passes a replaced version on with its value, unless the response is too long already. */
-  void previous(ByteString key, Version version, Consumer<KeyValue> response) {
-    if (bytesLeft >= 0) {
-      var kv = state.withValue(version).toKeyValue(key);
-      bytesLeft -= kv.getSerializedSize();
-      response.accept(kv);
+  /** Returns the keys and values that an operation is about to replace or to delete. */
+  List<KeyValue> previous(ByteString key, ByteString rangeEnd) {
+    if (!Ranges.single(rangeEnd) || readBytes >= BRIEF_BYTES) {
+      return range(RangeRequest.newBuilder().setKey(key).setRangeEnd(rangeEnd).build())
+          .getKvsList();
     }
+    var version = state.current(key);
+    if (version == null) {
+      return List.of();
+    }
+    var kv = state.withValue(version).toKeyValue(key);
+    readBytes += kv.getSerializedSize();
+    return List.of(kv);
   }
 
   /** Reads a range in the state that the command has produced so far. */
   RangeResponse range(RangeRequest request) {
     long now = revisions.soFar();
     long revision = request.getRevision() > 0 ? request.getRevision() : now;
-    if (keysLeft > 0 && (Ranges.single(request.getRangeEnd()) || state.scansDirectly(revision))) {
+    if (keysLeft > 0
+        && readBytes < BRIEF_BYTES
+        && (Ranges.single(request.getRangeEnd()) || state.scansDirectly(revision))) {
       var range = Ranges.answer(state, request, now, BRIEF_BYTES, keysLeft + 1);
       if (range != null) {
         int bytes = range.getSerializedSize();
-        bytesLeft -= bytes;
+        readBytes += bytes;
         keysLeft -= RANGE_KEYS + range.getCount() + Forecast.keysOf(bytes);
         return range;
       }
@@ -72,19 +76,15 @@ final class Response {
     if (unread == null) {
       unread = later.get();
     }
-    unread.add(state.pin(revision, revisions.changes()), request, now);
+    var pinned = state.pin(revision, revisions.changes());
+    unread.whenClosed(pinned::close);
+    unread.add(new PinnedRange(pinned, request, now));
     return UnreadRanges.GAP;
   }
 
-  Outcome of(MessageLite response) {
-    if (bytesLeft >= 0) {
-      return unread == null
-          ? new Outcome.Done(response)
-          : unread.of((TxnResponse) response, bytesLeft);
-    }
-    if (unread != null) {
-      unread.close();
-    }
-    return new Outcome.Failed(ApiError.ANSWER_TOO_LONG);
+  Outcome of(Message response) {
+    return unread == null
+        ? new Outcome.Done(response)
+        : unread.of(response, Applier.MAX_ANSWER - readBytes);
   }
 }

@@ -178,9 +178,10 @@ final class Txn {
         }
       }
       case REQUEST_PUT -> {
-        var previous = keys.write(op.getRequestPut());
-        if (answer != null) {
-          response.setResponsePut(keys.answer(op.getRequestPut(), previous, answer));
+        if (answer == null) {
+          keys.write(op.getRequestPut());
+        } else {
+          response.setResponsePut(keys.write(op.getRequestPut(), answer));
         }
       }
       case REQUEST_DELETE_RANGE ->

@@ -17,14 +17,15 @@ public sealed interface Outcome {
   record PutDone(long revision) implements Outcome {}
 
   /**
-   * A transaction took effect, but the ranges of its response would have held up the applying
-   * thread. Whoever gets this must close it.
+   * A request took effect, but the keys of its response are too many to be read at once. They can
+   * be read as with any cursor. The {@link #outcome} is then the response with a {@link Gap} for
+   * each range, and no piece spans two of them. Whoever gets this must close it.
    */
-  non-sealed interface Unread extends Outcome, Pin {
+  non-sealed interface Unread extends Outcome, RangeCursor {
     /**
-     * Reads the ranges as the transaction saw them, and closes this. This can take long.
+     * Reads the whole response instead, and closes this. This can take long.
      *
-     * @return {@link Done} with a TxnResponse, or {@link Failed} if the response is lost
+     * @return {@link Done}, or {@link Failed} if the response is lost
      */
     Outcome read();
   }

@@ -1,6 +1,5 @@
 package dev.kelvin.store.read;
 
-import com.google.protobuf.ByteString;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
@@ -32,8 +31,6 @@ public final class DatabaseCursor implements RangeCursor {
    * bytes, so a limit for the length would otherwise let very short keys fill the heap.
    */
   private static final int MIN_KEY_BYTES = 48;
-
-  private static final int KEY_OBJECT_BYTES = 200;
 
   private final CachedDatabase database;
   private final DatabaseSource source;
@@ -99,7 +96,9 @@ public final class DatabaseCursor implements RangeCursor {
   public Progress step(int stepKeys) {
     boolean complete = refusal != null || use(() -> advance(stepKeys, Long.MAX_VALUE));
     long heldBytes =
-        kept == null ? RangeRows.held(request) : bytes + keys * KEY_OBJECT_BYTES + rows.heldBytes();
+        kept == null
+            ? RangeRows.held(request)
+            : bytes + keys * KeyValues.KEY_OBJECT_BYTES + rows.heldBytes();
     return new Progress(complete, kept == null, bytes, largestBytes, heldBytes);
   }
 
@@ -138,7 +137,9 @@ public final class DatabaseCursor implements RangeCursor {
         frame.setMore(true).addKvs(KeyValue.newBuilder().setKey(row.key()));
         return true;
       }
-      int size = KeyValues.fieldSize(KVS, kept == null ? size(row) : kept.add(row));
+      int size =
+          KeyValues.fieldSize(
+              KVS, kept == null ? KeyValues.size(source, request, row) : kept.add(row));
       keys++;
       bytes += size;
       largestBytes = Math.max(largestBytes, size);
@@ -169,11 +170,6 @@ public final class DatabaseCursor implements RangeCursor {
     }
   }
 
-  private int size(RangeRows.Row row) {
-    var bare = row.version().with(ByteString.EMPTY).toKeyValue(row.key());
-    return KeyValues.size(bare, request.getKeysOnly() ? 0 : source.valueSize(row.version()));
-  }
-
   @Override
   public Outcome outcome() {
     meter.range();
@@ -193,15 +189,8 @@ public final class DatabaseCursor implements RangeCursor {
   }
 
   private RangeResponse piece(int wantedBytes) {
-    rows.pauseAfter(Effort.LONG.stepKeys);
-    var piece = new KeyValues(source, request);
-    for (long size = 0; keys > 0 && size < wantedBytes; keys--) {
-      var row = rows.next();
-      if (rows.paused()) {
-        break;
-      }
-      size += piece.add(row) + KEY_OBJECT_BYTES;
-    }
+    var piece = new KeyValues(source, request).addPiece(rows, keys, wantedBytes);
+    keys -= piece.count();
     return RangeResponse.newBuilder().addAllKvs(piece.all()).build();
   }
 

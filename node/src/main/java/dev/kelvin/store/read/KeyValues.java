@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.mvccpb.KeyValue;
+import dev.kelvin.store.model.Effort;
 import dev.kelvin.store.model.Version;
 import dev.kelvin.store.scan.Source;
 import java.util.ArrayList;
@@ -16,6 +17,9 @@ import java.util.List;
 final class KeyValues {
   /** The values are read as soon as they take more than this, in bytes. */
   private static final int BATCH_BYTES = 1 << 20;
+
+  /** The objects of a key-value pair. */
+  static final int KEY_OBJECT_BYTES = 200;
 
   private final Source source;
   private final boolean keysOnly;
@@ -36,6 +40,25 @@ final class KeyValues {
   static int size(KeyValue bare, int valueBytes) {
     int value = valueBytes == 0 ? 0 : fieldSize(KeyValue.VALUE_FIELD_NUMBER, valueBytes);
     return bare.getSerializedSize() + value;
+  }
+
+  /** Returns the size of a row's key-value pair, without reading its value. */
+  static int size(Source source, RangeRequest request, RangeRows.Row row) {
+    var bare = row.version().with(ByteString.EMPTY).toKeyValue(row.key());
+    return size(bare, request.getKeysOnly() ? 0 : source.valueSize(row.version()));
+  }
+
+  /** Adds rows until they take so much memory, but not more than one step scans. */
+  KeyValues addPiece(RangeRows rows, long maxKeys, int wantedBytes) {
+    rows.pauseAfter(Effort.LONG.stepKeys);
+    for (long size = 0; count() < maxKeys && size < wantedBytes; ) {
+      var row = rows.next();
+      if (rows.paused()) {
+        break;
+      }
+      size += add(row) + KEY_OBJECT_BYTES;
+    }
+    return this;
   }
 
   /** Returns the size of a field with content of this length. */

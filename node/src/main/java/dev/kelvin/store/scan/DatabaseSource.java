@@ -276,6 +276,7 @@ public final class DatabaseSource implements Source, AutoCloseable {
   }
 
   /** Length of a version's value in bytes. The value itself is not loaded. */
+  @Override
   public int valueSize(Version version) {
     if (version.valueBytes() >= 0) {
       return version.valueBytes();
@@ -295,6 +296,7 @@ public final class DatabaseSource implements Source, AutoCloseable {
   }
 
   /** Releases what reading values has kept of the database, except for the snapshot. */
+  @Override
   public void pause() {
     events.close();
   }

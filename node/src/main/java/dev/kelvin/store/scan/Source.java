@@ -76,6 +76,16 @@ public interface Source {
   /** Returns the version with its value, which may have to be read. */
   Version withValue(Version version);
 
+  /** Returns the length of a version's value in bytes. */
+  default int valueSize(Version version) {
+    return withValue(version).value().size();
+  }
+
+  /** Releases what reading values has kept of the database. */
+  default void pause() {
+    // Only a source that is read in steps has to do this.
+  }
+
   /** As {@link #withValue}, for several versions without their values. */
   default List<Version> withValues(List<Version> versions) {
     return versions.stream().map(this::withValue).toList();

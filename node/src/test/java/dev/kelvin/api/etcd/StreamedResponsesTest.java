@@ -17,7 +17,6 @@ import dev.kelvin.api.call.ResponseLimits;
 import dev.kelvin.api.check.Limits;
 import dev.kelvin.api.etcd.service.ClientPort;
 import dev.kelvin.memory.Plans;
-import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.KVGrpc;
 import dev.kelvin.proto.etcdserverpb.LeaseGrpc;
 import dev.kelvin.proto.etcdserverpb.LeaseTimeToLiveRequest;
@@ -61,7 +60,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 
 /** Lists of some MiB on a node that may hold little of them. */
 @Tag("beside-others")
@@ -179,33 +177,24 @@ class StreamedResponsesTest {
   }
 
   @Test
-  void aWriteThatReadsTooMuchIsRefusedBeforeItHasAnEffect() {
-    var list = RequestOp.newBuilder().setRequestRange(all()).build();
-    var reading = TxnRequest.newBuilder().addSuccess(list).build();
-    assertRefused(() -> stub().txn(reading));
-    var put = RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(key(1)));
-    var txn = reading.toBuilder().addSuccess(put).build();
-    assertRefused(() -> stub().txn(txn));
-    var delete =
-        DeleteRangeRequest.newBuilder()
-            .setKey(all().getKey())
-            .setRangeEnd(all().getRangeEnd())
-            .setPrevKv(true);
-    assertRefused(() -> stub().deleteRange(delete.build()));
-    assertEquals(0, node.replica.proposals.get());
-    stub().txn(txn.toBuilder().setSuccess(0, limited(list, 50)).build());
-    stub().deleteRange(delete.setPrevKv(false).build());
-    assertEquals(2, node.replica.proposals.get());
-  }
-
-  private static RequestOp limited(RequestOp list, int keys) {
-    var range = list.getRequestRange().toBuilder().setLimit(keys);
-    return list.toBuilder().setRequestRange(range).build();
-  }
-
-  private static void assertRefused(Executable call) {
-    var refusal = assertThrows(StatusRuntimeException.class, call);
-    assertEquals(Status.Code.RESOURCE_EXHAUSTED, refusal.getStatus().getCode());
+  void aTransactionReturnsListsThatAreLongerThanTheMemoryForThem() {
+    var txn = TxnRequest.newBuilder();
+    var descending = all().toBuilder().setSortOrder(RangeRequest.SortOrder.DESCEND);
+    var ranges =
+        List.of(
+            all().toBuilder().setLimit(2).build(),
+            all(),
+            all().toBuilder().setCountOnly(true).build(),
+            descending.setKeysOnly(true).setLimit(KEYS - 1).build(),
+            all().toBuilder().setRevision(KEYS / 2).build());
+    ranges.forEach(range -> txn.addSuccessBuilder().setRequestRange(range));
+    var answer = stub().withMaxInboundMessageSize(16 << 20).txn(txn.build());
+    assertEquals(FakeNode.TERM, answer.getHeader().getRaftTerm());
+    for (int i = 0; i < ranges.size(); i++) {
+      assertEquals(
+          stub().range(ranges.get(i)).toBuilder().clearHeader().build(),
+          answer.getResponses(i).getResponseRange().toBuilder().clearHeader().build());
+    }
   }
 
   @Test

@@ -207,6 +207,11 @@ public final class Call extends ServerCall.Listener<byte[]>
     return call.isCancelled();
   }
 
+  @Override
+  public boolean takesPieces() {
+    return true;
+  }
+
   /** Sends the message past grpc-java, which would need it as a whole. */
   @Override
   public void done(StreamedResponse answer) {
@@ -215,7 +220,7 @@ public final class Call extends ServerCall.Listener<byte[]>
       return;
     }
     answered = true;
-    trace().revision(answer.frame().getHeader().getRevision());
+    trace().sends(new Outcome.Done(answer.frame()));
     sender = stream.sender(answer, answers, this);
     sender.begin();
   }

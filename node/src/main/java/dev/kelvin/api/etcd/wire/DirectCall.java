@@ -188,12 +188,17 @@ final class DirectCall implements Exchange, StreamedResponseSender.Owner {
   }
 
   @Override
+  public boolean takesPieces() {
+    return true;
+  }
+
+  @Override
   public void done(StreamedResponse answer) {
     if (over) {
       answer.close();
       return;
     }
-    trace.revision(answer.frame().getHeader().getRevision());
+    trace.sends(new Outcome.Done(answer.frame()));
     sender = new StreamedResponseSender(out, stream, answer, answers, this);
     sender.begin();
   }

@@ -1,12 +1,13 @@
 package dev.kelvin.api.etcd.wire;
 
+import com.google.protobuf.Message;
 import dev.kelvin.api.call.StreamedResponse;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
-import dev.kelvin.store.model.Outcome;
+import dev.kelvin.proto.etcdserverpb.ResponseHeader;
+import dev.kelvin.store.model.Gap;
 import dev.kelvin.transport.GrpcFraming;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Stream;
 
@@ -29,10 +30,7 @@ final class StreamedResponseSender {
   private final StreamedResponse answer;
   private final Owner owner;
 
-  /** The fields before and after the keys. */
-  private final byte[] head;
-
-  private final byte[] tail;
+  private final OutlineEncoding encoding;
   private final StalledClientTimeout patience;
   private int unsent;
   private boolean reading;
@@ -52,13 +50,7 @@ final class StreamedResponseSender {
     this.stream = stream;
     this.answer = answer;
     this.owner = owner;
-    head =
-        encoder
-            .encode(
-                new Outcome.Done(
-                    RangeResponse.newBuilder().setHeader(answer.frame().getHeader()).build()))
-            .toByteArray();
-    tail = answer.frame().toBuilder().clearHeader().build().toByteArray();
+    encoding = new OutlineEncoding(outline(answer, encoder));
     patience =
         new StalledClientTimeout(
             out,
@@ -69,13 +61,24 @@ final class StreamedResponseSender {
             () -> breakOff(Http2Error.ENHANCE_YOUR_CALM, Status.Code.RESOURCE_EXHAUSTED));
   }
 
+  private static Message outline(StreamedResponse answer, ResponseEncoder encoder) {
+    var outline = answer.frame().toBuilder();
+    if (outline instanceof RangeResponse.Builder range) {
+      range.addKvs(Gap.of(answer.bytes()));
+    }
+    var header = outline.getDescriptorForType().findFieldByName("header");
+    long revision = ((ResponseHeader) outline.getField(header)).getRevision();
+    return outline.setField(header, encoder.header(revision)).build();
+  }
+
   /** The length of the whole message. */
   int length() {
-    return Math.toIntExact(head.length + answer.bytes() + tail.length);
+    return encoding.length();
   }
 
   void begin() {
     out.begin(stream);
+    var head = encoding.nextFixed();
     send(
         buffer(GrpcFraming.PREFIX_BYTES + head.length)
             .writeByte(0)
@@ -86,7 +89,7 @@ final class StreamedResponseSender {
 
   private void read() {
     reading = true;
-    answer.next(this::piece, () -> breakOff(Http2Error.REFUSED_STREAM, Status.Code.UNAVAILABLE));
+    answer.next(this::piece, this::fail);
   }
 
   private void piece(RangeResponse piece) {
@@ -94,18 +97,25 @@ final class StreamedResponseSender {
     if (over) {
       return;
     }
-    if (piece == null) {
-      whole = true;
-      send(Unpooled.wrappedBuffer(tail));
-      return;
-    }
     try {
-      send(Encodable.of(piece).appendTo(buffer(piece.getSerializedSize())));
+      var keys = encoding.fill(piece);
+      var fixed = encoding.nextFixed();
+      whole = encoding.isComplete();
+      send(keys.appendTo(buffer(keys.size() + fixed.length)).writeBytes(fixed));
     } catch (OutOfMemoryError e) {
-      breakOff(Http2Error.REFUSED_STREAM, Status.Code.UNAVAILABLE);
+      fail();
       throw e;
     }
     readOn();
+  }
+
+  /** grpc-go repeats a call whose stream is refused, which must not happen to a write. */
+  private void fail() {
+    if (answer.frame() instanceof RangeResponse) {
+      breakOff(Http2Error.REFUSED_STREAM, Status.Code.UNAVAILABLE);
+    } else {
+      breakOff(Http2Error.INTERNAL_ERROR, Status.Code.INTERNAL);
+    }
   }
 
   private ByteBuf buffer(int bytes) {
