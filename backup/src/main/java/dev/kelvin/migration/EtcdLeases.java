@@ -93,7 +93,8 @@ final class EtcdLeases implements AutoCloseable {
   /** The fence keeps etcd from deleting a lease that has run out. Its time is then negative. */
   private void ask(long id) {
     var lease =
-        source.side.call(Method.TIME_TO_LIVE, LeaseTimeToLiveRequest.newBuilder().setID(id).build());
+        source.side.call(
+            Method.TIME_TO_LIVE, LeaseTimeToLiveRequest.newBuilder().setID(id).build());
     answered(lease.getHeader());
     if (lease.getTTL() < 0) {
       endNanos.remove(id);

@@ -36,7 +36,8 @@ final class Follower {
   }
 
   /**
-   * Returns when the migration is over, and etcd renews no lease any more. Fails if a cluster does not answer at first, or for long.
+   * Returns when the migration is over, and etcd renews no lease any more. Fails if a cluster does
+   * not answer at first, or for long.
    */
   void run() throws IOException {
     follow();

@@ -1,9 +1,9 @@
 package dev.kelvin.migration;
 
-import dev.kelvin.client.Client;
 import com.google.common.collect.Lists;
 import dev.kelvin.cli.FailedException;
 import dev.kelvin.cli.Session;
+import dev.kelvin.client.Client;
 import dev.kelvin.client.Exchange;
 import dev.kelvin.client.Method;
 import dev.kelvin.proto.etcdserverpb.LeaseGrantRequest;

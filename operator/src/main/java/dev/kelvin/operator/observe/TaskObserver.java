@@ -91,9 +91,9 @@ final class TaskObserver {
     present.forEach(
         (task, object) -> {
           var pod = TaskPod.of(object, pods);
-          var state = task == Task.FOLLOW && pod.hasFinished() ? TaskRun.State.SUCCEEDED : pod.state();
-          runs.put(
-              task, new TaskRun(state, isCurrent(object, built.get(task)), pod.trouble(now)));
+          var state =
+              task == Task.FOLLOW && pod.hasFinished() ? TaskRun.State.SUCCEEDED : pod.state();
+          runs.put(task, new TaskRun(state, isCurrent(object, built.get(task)), pod.trouble(now)));
         });
     Map<Task, String> missing = new EnumMap<>(Task.class);
     built.forEach((task, object) -> object.missing().ifPresent(why -> missing.put(task, why)));
