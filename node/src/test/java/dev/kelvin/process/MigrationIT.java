@@ -158,6 +158,7 @@ class MigrationIT {
       var alone = EtcdProcess.initialCluster(List.of(node));
       assertRefuses(node, "stop etcd first", alone);
       etcd.stop();
+      assertRefuses(node, "is for a cluster of 1", "--join=" + back.peerAddress());
       var files = shell("cksum etcd/member/*/*");
       node.start(alone).awaitReady();
       assertEquals(before, history(node));

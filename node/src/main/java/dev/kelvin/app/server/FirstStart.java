@@ -55,14 +55,21 @@ record FirstStart(
           "%s waits for its import: leave --from-snapshot out, or use an empty directory"
               .formatted(database));
     }
-    if (cluster.size() == 1 || options.forceNewCluster()) {
+    // The flags of etcd stay in a manifest for good. Kelvin's own options were given for this
+    // start.
+    boolean ignoresOthers = others == 0 || options.memberFolder().used();
+    if (options.forceNewCluster() || (cluster.size() == 1 && ignoresOthers)) {
       if (others > 0) {
-        LOG.infof("%s becomes a cluster of this member alone; others can join it", database);
+        LOG.warnf(
+            "%s becomes a cluster of this member alone; others can join it with empty directories",
+            database);
       }
       return new FirstStart(true, List.of(), List.of(), restoration);
     }
     var self = cluster.self().isEmpty() ? options.name() : cluster.self();
-    if (!options.bootstrap() && ("," + cluster.list()).contains("," + self + "=")) {
+    if (cluster.size() > 1
+        && !options.bootstrap()
+        && ("," + cluster.list()).contains("," + self + "=")) {
       var members = InitialCluster.parse(cluster.list(), self).orElseThrow();
       return new FirstStart(false, members.toJoin(), members.toFoundFor(), restoration);
     }
@@ -71,7 +78,7 @@ record FirstStart(
     }
     // Otherwise each member could bootstrap a cluster of its own.
     throw new StartException(
-        "%s is for a cluster of %d: start with an --initial-cluster of that size, or alone with --force-new-cluster"
+        "%s is for a cluster of %d: start with an --initial-cluster of that size, alone with --force-new-cluster, or with an empty directory"
             .formatted(database, cluster.size()));
   }
 }
