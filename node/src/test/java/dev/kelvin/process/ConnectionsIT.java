@@ -16,9 +16,11 @@ import grpc.health.v1.HealthGrpc;
 import grpc.health.v1.HealthOuterClass.HealthCheckRequest;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -196,6 +198,23 @@ class ConnectionsIT {
     assertEquals(refused + 1, metric("kelvin_streams_refused_total"));
     node.awaitOutput("Refusing streams of tenant shop");
     assertOthersAreServed();
+  }
+
+  @Test
+  void aWriteThatWasAcceptedBeforeItsConnectionIsEvictedGetsItsAnswer() throws Exception {
+    var channel = channel();
+    var stub = Logins.with(shop, KVGrpc.newBlockingStub(channel));
+    stub.put(Feed.put("shop", "1"));
+    // The headers of a stream are sent before its request.
+    var method = KVGrpc.getPutMethod().toBuilder().setType(MethodType.BIDI_STREAMING).build();
+    var put =
+        ClientCalls.blockingBidiStreamingCall(stub.getChannel(), method, stub.getCallOptions());
+    while (channel.getState(false) == ConnectivityState.READY) {
+      assertTrue(connect("range"));
+    }
+    put.write(Feed.put("shop", "2"));
+    put.halfClose();
+    assertTrue(put.read().hasHeader());
   }
 
   @Test
