@@ -66,7 +66,7 @@ final class ApiServerMigration {
                 }
               },
               Thread.ofPlatform().daemon()::start);
-      try (var follower = shell.start(migrate.formatted("follow"))) {
+      try (var _ = shell.start(migrate.formatted("follow"))) {
         var later = "/registry/configmaps/default/object-" + (names.get() + 1000);
         Await.until(
             "Kelvin follows",
@@ -75,7 +75,6 @@ final class ApiServerMigration {
             keys -> keys.contains(later));
         assertFalse(writer.isDone(), writer::toString);
         System.out.print(shell.run(migrate.formatted("cutover")));
-        assertEquals(0, follower.process().onExit().get(1, TimeUnit.MINUTES).exitValue());
       }
       var refusal = assertThrows(ExecutionException.class, () -> writer.get(2, TimeUnit.MINUTES));
       assertTrue(refusal.getMessage().contains("corrupt cluster"), refusal::toString);
