@@ -38,13 +38,11 @@ spec:
       roles: [shop]
       passwordSecret: {name: shop-password}
   backup:
+    # A lost cluster comes back with its newest backup. It starts empty only if the bucket answers and has none.
     # Name your own bucket. Each cluster needs a prefix of its own.
     target: {url: s3://BUCKET/production, region: eu-central-1, secretName: bucket}
     # Without it, all backups stay.
     retention: 7d
-  bootstrap:
-    # A lost cluster comes back with its newest backup. It starts empty only if the bucket answers and has none.
-    fromBackup: {optional: true}
   metrics:
     from:
     - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}

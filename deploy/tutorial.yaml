@@ -19,5 +19,3 @@ spec:
   auth: {users: []}
   backup:
     target: {claimName: backups}
-  bootstrap:
-    fromBackup: {optional: true}

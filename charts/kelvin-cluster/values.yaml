@@ -53,9 +53,9 @@ storage:
 # auth: {enabled: true}
 # backup:
 #   target: {url: s3://backups/demo, region: eu-central-1, secretName: bucket}
-# To restore the newest backup if there is one, see docs/kubernetes-backup.md:
+# A new cluster restores the newest backup if there is one. For an earlier moment, see docs/kubernetes-backup.md:
 # bootstrap:
-#   fromBackup: {optional: true}
+#   fromBackup: {at: "2027-01-02T14:02:00+01:00"}
 # Or to create the cluster from a snapshot in a volume, see docs/snapshots.md:
 # bootstrap:
 #   fromSnapshot: {claimName: backups, path: monday.db}

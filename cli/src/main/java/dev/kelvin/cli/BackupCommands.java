@@ -174,6 +174,10 @@ public final class BackupCommands {
                       "--output", "FILE", "Writes a snapshot for kelvin server --from-snapshot."),
                   Option.flag(
                       "--optional", "Succeeds without a file if TARGET has no backup at all."),
+                  Option.flag("--overwrite", "Replaces the file of --output if it exists."),
+                  Option.flag(
+                      "--once",
+                      "Fails if TARGET has the backups of a cluster that was restored from the same moment."),
                   Option.value(
                       "--bump-revision",
                       "NUMBER",

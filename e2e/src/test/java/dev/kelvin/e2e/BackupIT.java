@@ -39,10 +39,13 @@ class BackupIT {
         "{url: 's3://backups/demo', endpoint: 'http://%s:7070', region: us-east-1, secretName: bucket}"
             .formatted(server.address());
     var spec =
-        "{replicas: %d, tls: {}, auth: {}, resources: {requests: {cpu: 100m}}, backup: {target: %s, schedule: '0 3 * * *', timeZone: Europe/Berlin, retention: 30d}%s}";
+        "{replicas: %d, tls: {}, auth: {}, resources: {requests: {cpu: 100m}}, backup: {target: %s, schedule: '0 3 * * *', timeZone: Europe/Berlin, retention: 30d}}";
     credentials(SCENARIO, "wrong");
     credentials(OUTSIDE, "right-secret");
-    DEMO.apply(spec.formatted(3, target, ""));
+    // A cluster that is created with spec.backup would wait for its destination.
+    DEMO.apply("{replicas: 3, tls: {}, auth: {}, resources: {requests: {cpu: 100m}}}");
+    DEMO.awaitSettled(3);
+    DEMO.apply(spec.formatted(3, target));
     server.start("--access test --secret right-secret --port :7070 --quiet posix /data", "bucket");
     mistakesAreNamed();
 
@@ -75,7 +78,7 @@ class BackupIT {
 
     credentials(SCENARIO, "wrong");
     SCENARIO.kubectl("create -f " + authority);
-    DEMO.apply(spec.formatted(1, target, ", bootstrap: {fromBackup: {optional: true}}"));
+    DEMO.apply(spec.formatted(1, target));
     DEMO.awaitSaid("Stalled", "RestoreFails", "WrongCredentials");
     credentials(SCENARIO, "right-secret");
     DEMO.awaitSettled(1);
@@ -95,9 +98,10 @@ class BackupIT {
     assertEquals(trusted, SCENARIO.kubectl(TRUSTED));
 
     var empty = new Cluster(OUTSIDE, "empty");
-    empty.apply(
-        "{replicas: 1, storage: {ephemeral: Disk}, resources: {requests: {cpu: 100m}}, backup: {target: %s, testSchedule: never}}"
-            .formatted(target));
+    var small = "{replicas: 1, storage: {ephemeral: Disk}, resources: {requests: {cpu: 100m}}%s}";
+    empty.apply(small.formatted(""));
+    empty.awaitSettled(1);
+    empty.apply(small.formatted(", backup: {target: %s, testSchedule: never}".formatted(target)));
     past.awaitSettled(1);
     assertEquals("20", past.kelvin(APP, "get price --print-value-only").output().strip());
     empty.awaitSaid("AtRisk", "EarlierBackups", "timeline " + lost);

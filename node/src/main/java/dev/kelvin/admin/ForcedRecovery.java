@@ -3,6 +3,7 @@ package dev.kelvin.admin;
 import dev.kelvin.config.NodeConfig;
 import dev.kelvin.datadir.DataCheck;
 import dev.kelvin.datadir.DataDirectory;
+import dev.kelvin.datadir.ForceMark;
 import dev.kelvin.datadir.Identity;
 import dev.kelvin.datadir.Ids;
 import dev.kelvin.datadir.StartException;
@@ -38,7 +39,8 @@ public final class ForcedRecovery {
   private ForcedRecovery() {}
 
   /**
-   * Does nothing for a new node, or for a member that is alone already.
+   * Does nothing for a new node, or for a member that is alone already. An option that stays for
+   * later starts has no effect, because others may have joined and acknowledged writes since.
    *
    * @param bump as for {@link ManagedNode#recover}
    * @throws StartException if the member must not continue alone; it then stays what it was
@@ -54,14 +56,20 @@ public final class ForcedRecovery {
       if (identity.removed()) {
         throw refusal("this member was removed; use one that was not, or restore a snapshot");
       }
+      if (ForceMark.isSet(directory)) {
+        LOG.warn(
+            "--force-new-cluster has no effect, because it has worked already; to recover again, start once without it");
+        return;
+      }
       if (identity.recovering() == 0 && isNeeded(config, directory)) {
         Storage.checkRoomToRecover(directory, config.storage());
         directory.save(identity.recoveringTo(Ids.random(), bump));
       } else if (identity.initialVoters() > 0) {
         directory.save(identity.withInitialVoters(0));
       }
+      ForceMark.note(directory);
     }
-    LOG.warn("--force-new-cluster: this member continues alone; leave the flag out from now on");
+    LOG.warn("--force-new-cluster: this member continues alone");
   }
 
   private static boolean isNeeded(NodeConfig config, DataDirectory directory) {

@@ -40,6 +40,11 @@ record Options(Given given, Map<String, String> environment) {
     given.refuseRepeatedOptions();
   }
 
+  /** Whether a flag is on, or else its variable is {@code true}. */
+  boolean flag(String option, String variable) {
+    return given.has(option) ? given.flag(option) : "true".equals(environment.get(variable));
+  }
+
   /** The value of an option, or else of the first of the variables that is set. */
   Optional<String> text(String option, String... variables) {
     if (!given.has(option)) {

@@ -34,6 +34,8 @@ final class RestoreCommand {
   private static final String OUTPUT = "--output";
   private static final String BUMP = "--bump-revision";
   private static final String OPTIONAL = "--optional";
+  private static final String OVERWRITE = "--overwrite";
+  private static final String ONCE = "--once";
 
   record Restored(
       String timeline,
@@ -76,6 +78,10 @@ final class RestoreCommand {
         && Files.isSameFile(file, Path.of(identity.get()))) {
       throw new UsageException(OUTPUT + ": would replace the secret key " + file);
     }
+    if (Files.exists(file) && !context.options().flag(OVERWRITE, "KELVIN_RESTORE_OVERWRITE")) {
+      throw new UsageException(
+          "%s: %s exists; name another file, or add %s".formatted(OUTPUT, file, OVERWRITE));
+    }
     if (context.given().flag(OPTIONAL) && !context.repository().hasTimelineFiles()) {
       var near = context.repository().anyObjectName();
       if (near.isPresent()) {
@@ -90,6 +96,9 @@ final class RestoreCommand {
     var timeline = new TimelineChoice(context.repository(), context.select(all)).choose(at);
     try (var store = restore(timeline)) {
       var point = store.point();
+      if (context.options().flag(ONCE, "KELVIN_RESTORE_ONCE")) {
+        requireFirst(all, timeline, point);
+      }
       var text = "Restored %s from timeline %s to %s".formatted(point, timeline.id(), file);
       long highest =
           all.stream().mapToLong(any -> any.extent().end().revision()).max().orElseThrow();
@@ -110,6 +119,35 @@ final class RestoreCommand {
     }
   }
 
+  /** A request that was left in a manifest must not undo what its first restore has begun. */
+  private void requireFirst(List<Timeline> all, Timeline timeline, Point point) throws IOException {
+    var earlier =
+        new TimelineChoice(context.repository(), all).restoredFrom(timeline, point.revision());
+    if (!earlier.isEmpty()) {
+      throw new BackupException(
+          Reason.AMBIGUOUS_TIMELINE,
+          "revision %d was restored before, and has gone on as %s; for the newest state, leave out --at and --timeline; to go back once more, leave out %s"
+              .formatted(point.revision(), TimelineChoice.describe(earlier), ONCE));
+    }
+  }
+
+  /** An earlier state must not pass for the newest one. */
+  private static void requireEnd(Timeline timeline) {
+    var lost =
+        new Losses(timeline)
+            .lostSnapshots().stream()
+                .filter(
+                    digest -> isBefore(timeline.extent().through(), digest.mark().getPosition()))
+                .toList();
+    if (!lost.isEmpty()) {
+      var end = timeline.extent().end();
+      throw new BackupException(
+          Reason.NOT_COVERED,
+          "the newest snapshot, at %s, is missing; bring it back, or restore %s with --at %d"
+              .formatted(lost.getLast().point(), end, end.revision()));
+    }
+  }
+
   private static Restored result(
       Timeline timeline, Point point, RestoredStore store, @Nullable Long bumped) {
     return new Restored(
@@ -121,7 +159,7 @@ final class RestoreCommand {
   }
 
   private int toCluster() throws IOException {
-    context.options().refuse(Stream.of(BUMP, OPTIONAL), OUTPUT);
+    context.options().refuse(Stream.of(BUMP, OPTIONAL, OVERWRITE, ONCE), OUTPUT);
     if (at.isEmpty()) {
       throw new UsageException(
           "--prefix needs --at TIME|REVISION; kelvin backup list shows what there is");
@@ -180,11 +218,7 @@ final class RestoreCommand {
 
   private RestoredStore restore(Timeline timeline) throws IOException {
     if (at.isEmpty()) {
-      new Losses(timeline)
-          .lostSnapshots().stream()
-              .filter(lost -> isBefore(timeline.extent().through(), lost.mark().getPosition()))
-              .forEach(
-                  lost -> context.output().note("a later snapshot is missing, at " + lost.point()));
+      requireEnd(timeline);
     }
     return Restore.run(
         context.repository(), timeline, at, context.session()::progress, context.output()::note);

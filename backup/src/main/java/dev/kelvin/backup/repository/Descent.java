@@ -15,10 +15,12 @@ import org.jspecify.annotations.NullMarked;
  * @param restored whether it was founded with data
  * @param ancestors the timelines from which it was restored or recovered, and those that were
  *     passed over then
+ * @param restoredRevision the revision with which it was founded; 0 if there is none, or it is
+ *     unknown
  */
 @NullMarked
-public record Descent(boolean restored, List<String> ancestors) {
-  private static final Descent STRANGER = new Descent(false, List.of());
+public record Descent(boolean restored, List<String> ancestors, long restoredRevision) {
+  private static final Descent STRANGER = new Descent(false, List.of(), 0);
 
   public static Descent of(HistoryStatus status) {
     var ancestors =
@@ -27,7 +29,10 @@ public record Descent(boolean restored, List<String> ancestors) {
                 status.getProvenance().getClusterIdsList().stream())
             .map(Timeline::idOf)
             .toList();
-    return new Descent(status.hasProvenance() || !ancestors.isEmpty(), ancestors);
+    return new Descent(
+        status.hasProvenance() || !ancestors.isEmpty(),
+        ancestors,
+        status.getProvenance().getRestoredRevision());
   }
 
   /** One that cannot be read names no ancestor. */

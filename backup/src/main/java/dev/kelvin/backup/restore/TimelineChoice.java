@@ -126,6 +126,18 @@ public final class TimelineChoice {
     return descent != null && descent.restored();
   }
 
+  /** The timelines of the clusters that were restored from a revision of one. */
+  public List<Timeline> restoredFrom(Timeline timeline, long revision) {
+    return timelines.stream()
+        .filter(other -> descends(other, timeline))
+        .filter(
+            other ->
+                Optional.ofNullable(descents.get(other.id()))
+                    .filter(descent -> descent.restoredRevision() == revision)
+                    .isPresent())
+        .toList();
+  }
+
   /** The other timelines from which one does not descend. */
   public List<Timeline> unrelatedTo(String id) {
     var own = timelines.stream().filter(timeline -> timeline.id().equals(id)).findFirst();

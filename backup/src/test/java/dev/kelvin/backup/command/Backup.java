@@ -87,6 +87,7 @@ record Backup(Path directory, List<String> target, String endpoints) {
 
   /** Returns what is in the restored file. */
   State restore(String... options) throws IOException {
+    Files.deleteIfExists(restoredFile());
     var result = ok("restore", with(options, "--output=" + restoredFile()));
     var state = State.ofSnapshot(restoredFile(), Files.createTempDirectory(directory, "store"));
     assertEquals(

@@ -382,6 +382,53 @@ class BackupChainIT {
   }
 
   @Test
+  void aRestoreReplacesAFileOnlyOnRequest() throws IOException {
+    backup.ok("save");
+    var file = Files.writeString(directory.resolve("monday.db"), "the last copy");
+
+    backup.fails("InvalidOption", "add --overwrite", "restore", "--output=" + file);
+    assertEquals("the last copy", Files.readString(file));
+
+    backup.ok("restore", "--output=" + file, "--overwrite");
+    assertEquals(nodes.state(), State.ofSnapshot(file, Files.createTempDirectory(directory, "")));
+  }
+
+  @Test
+  void aRequestForAMomentDoesNotUndoWhatItsFirstRestoreHasBegun() throws IOException {
+    try (var writer = writer()) {
+      var earlier = writeParts(writer, 1);
+      var moment = writeParts(writer, 1);
+      writeParts(writer, 1);
+      var at = "--at=" + moment.revision();
+      assertEquals(moment, backup.restore(at, "--once"));
+      try (var restored =
+          new Nodes(directory, 1, "--from-snapshot", backup.restoredFile().toString())) {
+        restored.put("after the restore", "");
+        var next = Backup.inDirectory(directory, restored.endpoints()).ok("save");
+
+        backup.restoreFails(
+            "AmbiguousTimeline", "gone on as " + next.get("timeline").getAsString(), at, "--once");
+        assertEquals(restored.state(), backup.restore("--once"));
+      }
+      assertEquals(earlier, backup.restore("--at=" + earlier.revision(), "--once"));
+      assertEquals(moment, backup.restore(at));
+    }
+  }
+
+  @Test
+  void anEarlierSnapshotDoesNotPassForTheNewest() throws IOException {
+    nodes.put("key", "first");
+    backup.ok("save");
+    var first = nodes.state();
+    nodes.put("key", "second");
+    backup.ok("save");
+    Files.delete(backup.files(".db.zst").getLast());
+
+    backup.restoreFails("NotCovered", "with --at " + first.revision());
+    assertEquals(first, backup.restore("--at=" + first.revision()));
+  }
+
+  @Test
   void theFirstChangesAfterTheOnlySnapshotAreMissed() throws IOException {
     try (var writer = writer()) {
       writeParts(writer, 1);

@@ -34,6 +34,7 @@ class OptionsTest {
         "restore | --output=x;--prefix=a | either --output FILE",
         "restore | --output=x;--dry-run | --dry-run needs --prefix",
         "restore | --output=. | must be a file",
+        "restore | --prefix=a;--overwrite | needs --output",
         "restore | --prefix=a | --prefix needs --at",
         "restore | --prefix=a;--bump-revision=1 | needs --output",
         "run | --schedule=nightly | five fields of cron",

@@ -160,7 +160,7 @@ public enum ServerOption {
       "force-new-cluster",
       "BOOLEAN",
       "false",
-      "After a lost quorum: remove all other members, and continue alone. For one start only."),
+      "After a lost quorum: remove all other members, and continue alone. It works again only after a start without it."),
   CORRUPT_CHECK_TIME(
       "corrupt-check-time",
       "DURATION",

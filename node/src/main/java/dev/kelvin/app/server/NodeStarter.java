@@ -8,6 +8,7 @@ import dev.kelvin.app.options.ServerOption;
 import dev.kelvin.commandline.Version;
 import dev.kelvin.config.NodeConfig;
 import dev.kelvin.datadir.EtcdDirectory;
+import dev.kelvin.datadir.ForceMark;
 import dev.kelvin.login.Authenticator;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.runtime.Node;
@@ -37,6 +38,8 @@ public final class NodeStarter {
       var config = config(options, data, tls, first);
       if (options.forceNewCluster() && first.restoration().isEmpty()) {
         ForcedRecovery.prepare(config, options.bumpRevision());
+      } else {
+        ForceMark.clear(config.dataDirectory());
       }
       // A replica that cannot continue must end at once, because its state may be wrong from now
       // on.

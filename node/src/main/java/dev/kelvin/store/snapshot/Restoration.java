@@ -169,7 +169,7 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
         batch.put(AuthRow.KEY, users.shared().encode());
       }
       var provenance = ProvenanceRow.decode(database.get(ProvenanceRow.KEY));
-      batch.put(ProvenanceRow.KEY, provenance(meta.status(), provenance).toByteArray());
+      batch.put(ProvenanceRow.KEY, provenance(meta, provenance).toByteArray());
       var founded = skipped(founded(meta, cluster, journal), provenance, cluster);
       batch.put(Meta.ROW, founded.encode());
       database.write(batch);
@@ -217,12 +217,14 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
             file + " is damaged: its database cannot be opened: " + e.getMessage(), e);
   }
 
-  private Provenance provenance(HistoryStatus old, Provenance earlier) {
+  private Provenance provenance(Meta meta, Provenance earlier) {
+    HistoryStatus old = meta.status();
     long parent =
         EtcdSnapshots.is(file)
             ? EtcdSnapshots.origin(file).map(Origin::getClusterId).orElse(0L)
             : old.getClusterId();
     return Provenance.newBuilder()
+        .setRestoredRevision(meta.revision())
         .addAllClusterIds(
             Stream.of(List.of(parent), old.getAncestorsList(), earlier.getClusterIdsList())
                 .flatMap(List::stream)

@@ -108,7 +108,8 @@ public final class BackupTasks {
     return job;
   }
 
-  static TaskCommand restore(FromBackup from) {
+  /** The restore runs in the image of the members, and earlier versions ignore these variables. */
+  static TaskCommand restore(Effective effective, FromBackup from) {
     return command("restore", Objects.requireNonNull(from.target()))
         .option("at", from.at())
         .option("timeline", from.timeline())
@@ -116,12 +117,15 @@ public final class BackupTasks {
         .file(IDENTITY, from.identitySecretName(), IDENTITY)
         .emptyDirectory(Names.SNAPSHOT, Names.SNAPSHOT_PATH)
         .option("output", Names.RESTORED_PATH)
+        // Kubernetes can run an init container again.
+        .flagVariable("KELVIN_RESTORE_OVERWRITE", true)
+        .flagVariable("KELVIN_RESTORE_ONCE", from.pinned() && effective.restoresOwnBackups())
         .option("result-file", RESULT);
   }
 
   /** Which Secret a restore lacks, in words. */
   public static Optional<String> missing(TaskBuilder builder, FromBackup from) {
-    return builder.missing(restore(from));
+    return builder.missing(restore(Effective.of(builder.cluster()), from));
   }
 
   private static TaskCommand writing(String verb, Backup backup) {

@@ -74,14 +74,27 @@ public final class DiskSize {
         new EnvVar(VARIABLE + "_FILE", PATH + "/" + LIMIT, null));
   }
 
+  private static long ephemeralBytes(Effective effective) {
+    return effective.storage().ephemeral() == Storage.Ephemeral.Disk
+        ? onDiskBytes(effective)
+        : inMemoryBytes(effective);
+  }
+
+  /** A cluster that began without the default resources can have more data already. */
+  private static long inMemoryBytes(Effective effective) {
+    return MemoryBudget.limitBytes(effective)
+        .filter(limit -> limit > 0 && effective.hasDefaultResources())
+        .map(limit -> MemoryBudget.dataBytes(effective, limit))
+        .orElseGet(effective::storageBytes);
+  }
+
   /**
    * The kubelet also evicts a pod that exceeds its limit for ephemeral storage. That limit includes
    * the container's log.
    */
-  private static long ephemeralBytes(Effective effective) {
+  private static long onDiskBytes(Effective effective) {
     long size = effective.storageBytes();
     return Optional.ofNullable(effective.spec().resources())
-        .filter(_ -> effective.storage().ephemeral() == Storage.Ephemeral.Disk)
         .map(resources -> resources.getLimits())
         .map(limits -> limits.get("ephemeral-storage"))
         .map(DiskSize::bytes)

@@ -216,12 +216,23 @@ public final class Effective {
     return Optional.ofNullable(spec.backup());
   }
 
-  /** The backups to restore, with the defaults that {@code spec.backup} gives. */
+  /** Whether {@code spec.bootstrap} says where the first data come from. */
+  public boolean namesOrigin() {
+    return spec.bootstrap() != null && !spec.bootstrap().equals(new Bootstrap(null, null, null));
+  }
+
+  /**
+   * The backups to restore, with the defaults that {@code spec.backup} gives. Without another
+   * origin, a cluster comes back with its own backups, if there are some.
+   */
   public Optional<FromBackup> fromBackup() {
-    return Optional.ofNullable(spec.bootstrap())
+    var wanted =
+        namesOrigin()
+            ? Optional.ofNullable(spec.bootstrap().fromBackup())
+            : backup().map(_ -> new FromBackup(null, null, null, null, true));
+    return wanted
         // A standby copies the backup, and must not begin a timeline of its own.
         .filter(_ -> !standby())
-        .map(Bootstrap::fromBackup)
         .map(
             from ->
                 new FromBackup(
@@ -232,6 +243,12 @@ public final class Effective {
                         .or(() -> backup().map(Backup::identitySecretName))
                         .orElse(null),
                     from.optional()));
+  }
+
+  /** Whether the cluster writes its backups to the destination from which it is restored. */
+  public boolean restoresOwnBackups() {
+    return backup().isPresent()
+        && fromBackup().filter(from -> spec.backup().target().equals(from.target())).isPresent();
   }
 
   public Optional<FromEtcd> fromEtcd() {

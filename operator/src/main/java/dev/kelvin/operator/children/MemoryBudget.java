@@ -28,29 +28,32 @@ record MemoryBudget(long heap, long memtable, long cache) {
         shares.defaultHeapBytes(), shares.memtableBytes(), shares.blockCacheBytes());
   }
 
-  /**
-   * The budget of a cluster's nodes; empty if their memory is not limited.
-   *
-   * <p>Data that is kept in memory counts against the limit. At most half of the limit is
-   * subtracted for it. A larger {@code storage.size} was not chosen for this limit: the default
-   * size is meant for disks.
-   */
+  /** The budget of a cluster's nodes; empty if their memory is not limited. */
   static Optional<MemoryBudget> of(Effective effective) {
-    var resources = MemberResources.of(effective);
-    if (resources == null || resources.getLimits() == null) {
-      return Optional.empty();
-    }
-    var limit = resources.getLimits().get("memory");
-    if (limit == null) {
-      return Optional.empty();
-    }
-    long bytes = Quantity.getAmountInBytes(limit).longValue();
-    boolean inMemory = effective.storage().ephemeral() == Storage.Ephemeral.Memory;
-    var shares = of(inMemory ? bytes - Math.min(effective.storageBytes(), bytes / 2) : bytes);
     // A node needs several times its memtables as free disk space.
     long fitting = Math.max(4 * MIB, effective.storageBytes() / 32);
-    return Optional.of(
-        new MemoryBudget(shares.heap, Math.min(shares.memtable, fitting), shares.cache));
+    return limitBytes(effective)
+        .map(limit -> of(limit - dataBytes(effective, limit)))
+        .map(
+            shares ->
+                new MemoryBudget(shares.heap, Math.min(shares.memtable, fitting), shares.cache));
+  }
+
+  static Optional<Long> limitBytes(Effective effective) {
+    return Optional.ofNullable(MemberResources.of(effective))
+        .map(resources -> resources.getLimits())
+        .map(limits -> limits.get("memory"))
+        .map(limit -> Quantity.getAmountInBytes(limit).longValue());
+  }
+
+  /**
+   * The part of the limit for data that is kept in memory: at most half. A larger {@code
+   * storage.size} was not chosen for this limit, because the default size is meant for disks.
+   */
+  static long dataBytes(Effective effective, long limitBytes) {
+    return effective.storage().ephemeral() == Storage.Ephemeral.Memory
+        ? Math.min(effective.storageBytes(), limitBytes / 2)
+        : 0;
   }
 
   /** The environment variables that tell a node its budget. */

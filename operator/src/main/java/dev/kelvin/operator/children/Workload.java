@@ -134,7 +134,11 @@ final class Workload {
     if (PeerToken.isNeeded(shape.tls())) {
       volumes.add(PeerToken.volume(names));
     }
-    var restore = effective.fromBackup().filter(_ -> shape.snapshot()).map(BackupTasks::restore);
+    var restore =
+        effective
+            .fromBackup()
+            .filter(_ -> shape.snapshot())
+            .map(from -> BackupTasks.restore(effective, from));
     restore.map(TaskCommand::volumes).ifPresent(volumes::addAll);
     if (shape.snapshot()) {
       effective.fromSnapshot().map(Workload::snapshot).ifPresent(volumes::add);

@@ -23,7 +23,7 @@ public record Bootstrap(
             "A running etcd. The new cluster copies it and follows it with the same revisions. It refuses writes from the phase Following to the cutover. An earlier write makes the migration fail.")
         FromEtcd fromEtcd,
     @JsonPropertyDescription(
-            "Backups to restore, also for point-in-time recovery. By default, it is the newest state in spec.backup.target. Set a field such as optional, because kubectl drops a key without a value. The new cluster skips revisions, so that watches of the old one start again.")
+            "Backups to restore, also for point-in-time recovery. By default, it is the newest state in spec.backup.target. The new cluster skips revisions, so that watches of the old one start again.")
         FromBackup fromBackup) {
 
   /** A snapshot file in a volume. */

@@ -33,7 +33,7 @@ public record FromBackup(
         @Pattern(Auth.SECRET)
         @Nullable String identitySecretName,
     @JsonPropertyDescription(
-            "If true, the cluster starts empty when the destination answers and has no backup at all. So one manifest serves the first day and the disaster. With at or timeline, a backup is always required. Default: false.")
+            "If true, the cluster starts empty when the destination answers and has no backup at all. With at or timeline, a backup is always required. Default: false.")
         @Nullable Boolean optional) {
 
   /** Whether it names a moment or a timeline, and so does not mean the newest state. */

@@ -117,7 +117,7 @@ public record KvClusterSpec(
             "If true, the pods stop and the volumes stay. With spec.backup, a last snapshot is saved first. Set it to false to wake the cluster. Default: false.")
         Boolean hibernate,
     @JsonPropertyDescription(
-            "Where the first data of the cluster comes from. Without this field, it starts empty. Once it has the data, this field has no effect.")
+            "Where the first data of the cluster comes from. Without this field, it restores the newest backup in spec.backup.target, and starts empty if there is none. Once it has the data, this field has no effect.")
         Bootstrap bootstrap,
     @JsonPropertyDescription(
             "Continues the cluster with one surviving member after most members were lost for good. The status says when this is necessary, and which member has the most data. Data that only the lost members had is lost.")

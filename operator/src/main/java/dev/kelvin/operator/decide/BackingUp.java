@@ -104,7 +104,7 @@ public final class BackingUp implements Concern {
           Optional.of(
               new Trouble(
                   "RestorePinned",
-                  "it would go back in time if it were created again: remove at and timeline from spec.bootstrap.fromBackup, where they change nothing now"));
+                  "it would not come back with its newest state if it were created again: remove at and timeline from spec.bootstrap.fromBackup, where they change nothing now"));
     };
   }
 

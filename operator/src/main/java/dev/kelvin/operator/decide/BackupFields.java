@@ -47,7 +47,13 @@ public final class BackupFields {
   }
 
   static String ofRestore(String message) {
-    return rewrite(message, RESTORE);
+    return rewrite(
+        message.replace(
+            "leave out --once",
+            "name the destination in "
+                + RESTORE
+                + "target, and add spec.backup when the cluster runs"),
+        RESTORE);
   }
 
   private static String rewrite(String message, String parent) {

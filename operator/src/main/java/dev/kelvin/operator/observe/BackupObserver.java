@@ -6,7 +6,6 @@ import dev.kelvin.operator.children.BackupTasks;
 import dev.kelvin.operator.children.Effective;
 import dev.kelvin.operator.children.Names;
 import dev.kelvin.operator.children.TaskBuilder;
-import dev.kelvin.operator.crd.Backup;
 import dev.kelvin.operator.crd.FromBackup;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.facts.Backups;
@@ -118,8 +117,7 @@ final class BackupObserver {
     if (from.pinned()) {
       return restored ? Leftover.PINNED : Leftover.NOT_RESTORED;
     }
-    var ownTarget = Effective.of(cluster).backup().map(Backup::target);
-    if (ownTarget.equals(Optional.ofNullable(from.target()))) {
+    if (Effective.of(cluster).restoresOwnBackups()) {
       return Leftover.PROVISION;
     }
     return restored || from.mayStartEmpty() ? Leftover.HARMLESS : Leftover.NOT_RESTORED;

@@ -1,7 +1,6 @@
 package dev.kelvin.operator.observe;
 
 import dev.kelvin.operator.children.Effective;
-import dev.kelvin.operator.crd.Bootstrap;
 import dev.kelvin.operator.facts.Slip;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import java.util.ArrayList;
@@ -32,11 +31,11 @@ final class Slips {
               "spec.storage.size is %s, and a node needs at least 128Mi: raise it"
                   .formatted(effective.storage().size())));
     }
-    if (new Bootstrap(null, null, null).equals(spec.bootstrap())) {
+    if (spec.bootstrap() != null && !effective.namesOrigin() && effective.backup().isEmpty()) {
       slips.add(
           new Slip(
               "EmptyBootstrap",
-              "spec.bootstrap is empty, so nothing is restored: kubectl drops a key without a value, so write fromBackup: {optional: true}, or remove spec.bootstrap"));
+              "spec.bootstrap is empty, so nothing is restored: set spec.bootstrap.fromBackup.target, or remove spec.bootstrap"));
     }
     return slips;
   }

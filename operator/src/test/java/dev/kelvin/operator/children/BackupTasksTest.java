@@ -3,6 +3,8 @@ package dev.kelvin.operator.children;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kelvin.operator.crd.FromBackup;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import java.util.List;
@@ -90,9 +92,51 @@ class BackupTasksTest {
             "{backup: {target: {claimName: b}}, bootstrap: {fromBackup: %s}}"
                 .formatted(fromBackup));
     var effective = Effective.of(cluster);
-    var restore = BackupTasks.restore(effective.fromBackup().orElseThrow());
+    var restore = BackupTasks.restore(effective, effective.fromBackup().orElseThrow());
     assertEquals(
         optional, restore.container("c", "i", effective).getArgs().contains("--optional=true"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          replicas: 3 | true
+          bootstrap: {} | true
+          standby: true | false
+          bootstrap: {fromSnapshot: {claimName: s, path: p}} | false
+          bootstrap: {fromEtcd: {endpoints: ['http://etcd:2379']}} | false
+          """)
+  void withoutAnotherOriginAClusterComesBackWithItsBackups(String field, boolean restores) {
+    var effective =
+        Effective.of(Built.cluster("{backup: {target: {claimName: b}}, %s}".formatted(field)));
+    assertEquals(restores, effective.restoresOwnBackups());
+    assertEquals(restores, effective.fromBackup().filter(FromBackup::mayStartEmpty).isPresent());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {at: '5'} | true
+          {timeline: 00000000000000a1, target: {claimName: b}} | true
+          {at: '5', target: {claimName: other}} | false
+          {} | false
+          """)
+  void aClusterGoesBackInItsOwnBackupsOnlyOnce(String fromBackup, boolean once) {
+    var effective =
+        Effective.of(
+            Built.cluster(
+                "{backup: {target: {claimName: b}}, bootstrap: {fromBackup: %s}}"
+                    .formatted(fromBackup)));
+    var variables =
+        BackupTasks.restore(effective, effective.fromBackup().orElseThrow())
+            .container("c", "i", effective)
+            .getEnv();
+    assertEquals(once, variables.contains(new EnvVar("KELVIN_RESTORE_ONCE", "true", null)));
+    assertTrue(variables.contains(new EnvVar("KELVIN_RESTORE_OVERWRITE", "true", null)));
   }
 
   @Test
@@ -109,6 +153,7 @@ class BackupTasksTest {
     assertEquals(
         Built.set("{}"),
         Built.set("{backup: {target: {claimName: b}}, bootstrap: {fromBackup: {}}}"));
+    assertEquals(Built.set("{}"), Built.set("{backup: {target: {claimName: b}}}"));
   }
 
   @ParameterizedTest

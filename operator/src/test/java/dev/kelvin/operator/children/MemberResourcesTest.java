@@ -42,6 +42,25 @@ class MemberResourcesTest {
         MemberResources.of(Effective.of(cluster)));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "true, 2Gi, 1024MiB",
+    "true, 64Gi, 10240MiB",
+    "true, 0, 10240MiB",
+    "false, 2Gi, 10240MiB"
+  })
+  void dataInMemoryStayWithinTheLimitOfANewCluster(boolean isNew, String limit, String size) {
+    var cluster =
+        cluster(
+            "spec: {storage: {ephemeral: Memory}, resources: {limits: {memory: %s}}}"
+                .formatted(limit));
+    cluster.defaultResources(isNew);
+
+    assertEquals(
+        size,
+        DiskSize.variables(Children.names(cluster), Effective.of(cluster)).getFirst().getValue());
+  }
+
   @Test
   void aClusterKeepsWhatItBeganWith() {
     var cluster = cluster("spec: {}");

@@ -18,6 +18,7 @@ class SlipsTest {
           """
           {storage: {size: 10M}} | StorageTooSmall
           {bootstrap: {}} | EmptyBootstrap
+          {bootstrap: {}, backup: {target: {claimName: b}}} | ''
           {resources: {requests: {memory: 512m}}} | MemoryRequestTooSmall
           {taskResources: {requests: {memory: 512}}} | MemoryRequestTooSmall
           {resources: {requests: {memory: 0, cpu: 100m}}, storage: {size: 128Mi}} | ''
