@@ -1,6 +1,5 @@
 package dev.kelvin.process;
 
-import dev.kelvin.format.RevisionClock;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
+import dev.kelvin.format.RevisionClock;
 import dev.kelvin.proto.care.BootstrapRequest;
 import dev.kelvin.proto.care.Snapshot;
 import dev.kelvin.proto.care.State;
@@ -152,7 +152,7 @@ class BackupIT {
         var joined = new NodeProcess(dir, "r2")) {
       restored.start("--bootstrap", "--from-snapshot", file.toString()).awaitReady();
       long next = restored.status().getHeader().getRevision();
- assertTrue(next > revision + RevisionClock.MIN_SKIP);
+      assertTrue(next > revision + RevisionClock.MIN_SKIP);
       assertEquals(hash(follower, revision), hash(restored, revision));
       var lease =
           restored
@@ -206,7 +206,7 @@ class BackupIT {
           "1000000000",
           "--mark-compacted");
       restored.awaitReady();
-      
+
       assertEquals(revision + 1_000_000_000, restored.status().getHeader().getRevision());
       var old = Kv.range("leased").toBuilder().setRevision(revision).build();
       var refused = assertThrows(StatusRuntimeException.class, () -> restored.kv().range(old));

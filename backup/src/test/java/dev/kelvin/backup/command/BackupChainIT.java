@@ -359,11 +359,12 @@ class BackupChainIT {
           last.revision() + 1000,
           backup.restore("--at=" + early.revision(), "--bump-revision=1000").revision());
       try (var restored =
-          new Nodes(directory, 1, "--from-snapshot=" + backup.restoredFile(), "--bump-revision=0")) {
+          new Nodes(
+              directory, 1, "--from-snapshot=" + backup.restoredFile(), "--bump-revision=0")) {
         assertEquals(early.keys(), restored.state().keys());
         Backup.inDirectory(directory, restored.endpoints()).ok("save");
         assertEquals(restored.state(), backup.restore());
-        
+
         try (var next = new SteppedWriter(directory.resolve("target"), restored.client)) {
           assertEquals("[]", next.status().get("unrelatedTimelines").toString());
           assertTrue(next.status().get("restored").getAsBoolean());

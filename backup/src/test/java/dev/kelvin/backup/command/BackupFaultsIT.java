@@ -46,7 +46,8 @@ class BackupFaultsIT {
       compare(backup, history);
       backup.restore();
       try (var restored =
-          new Nodes(directory, 1, "--from-snapshot=" + backup.restoredFile(), "--bump-revision=0")) {
+          new Nodes(
+              directory, 1, "--from-snapshot=" + backup.restoredFile(), "--bump-revision=0")) {
         assertEquals(nodes.state(), restored.state());
       }
     }

@@ -26,7 +26,7 @@ final class RevertImportCommand {
     var directory = Path.of(given.parameter(0)).toAbsolutePath().normalize();
     try {
       console.say(
-          "etcd can start on %s again, with the data from before the import. Later writes are only in Kelvin's files in %s"
+          "etcd can start on %s again, with the data from before the import. Later writes are only in Kelvin's files in %s. etcd will use their revisions again, so restart all clients"
               .formatted(directory, EtcdLockout.lift(directory)));
       return ParsedCommandLine.exit(Exit.OK);
     } catch (StartException e) {
