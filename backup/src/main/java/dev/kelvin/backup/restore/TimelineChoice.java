@@ -129,10 +129,10 @@ public final class TimelineChoice {
   /** The timelines of the clusters that were restored from a revision of one. */
   public List<Timeline> restoredFrom(Timeline timeline, long revision) {
     return timelines.stream()
-        .filter(other -> descends(other, timeline))
+        .filter(child -> descends(child, timeline))
         .filter(
-            other ->
-                Optional.ofNullable(descents.get(other.id()))
+            child ->
+                Optional.ofNullable(descents.get(child.id()))
                     .filter(descent -> descent.restoredRevision() == revision)
                     .isPresent())
         .toList();
