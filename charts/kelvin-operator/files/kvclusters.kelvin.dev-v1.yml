@@ -341,15 +341,15 @@ spec:
                 type: object
               bootstrap:
                 description: Where the first data of the cluster comes from. Without
-                  this field, it starts empty. Once it has the data, this field has
-                  no effect.
+                  this field, it restores the newest backup in spec.backup.target,
+                  and starts empty if there is none. Once it has the data, this field
+                  has no effect.
                 properties:
                   fromBackup:
                     description: Backups to restore, also for point-in-time recovery.
-                      By default, it is the newest state in spec.backup.target. Set
-                      a field such as optional, because kubectl drops a key without
-                      a value. The new cluster skips revisions, so that watches of
-                      the old one start again.
+                      By default, it is the newest state in spec.backup.target. The
+                      new cluster skips revisions, so that watches of the old one
+                      start again.
                     properties:
                       at:
                         description: 'A time with its zone, or a revision in quotes.
@@ -369,9 +369,8 @@ spec:
                         type: string
                       optional:
                         description: 'If true, the cluster starts empty when the destination
-                          answers and has no backup at all. So one manifest serves
-                          the first day and the disaster. With at or timeline, a backup
-                          is always required. Default: false.'
+                          answers and has no backup at all. With at or timeline, a
+                          backup is always required. Default: false.'
                         type: boolean
                       target:
                         description: 'Where the backups are. Default: spec.backup.target.'

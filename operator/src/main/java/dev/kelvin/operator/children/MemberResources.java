@@ -2,7 +2,7 @@ package dev.kelvin.operator.children;
 
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.crd.Storage;
-import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
@@ -33,15 +33,15 @@ public final class MemberResources {
    */
   public static boolean areDefaulted(KvCluster cluster, @Nullable StatefulSet set, List<Pod> pods) {
     if (set != null) {
-      return set.getSpec().getTemplate().getMetadata().getAnnotations().containsKey(ANNOTATION);
+      return isMarked(set.getSpec().getTemplate().getMetadata());
     }
     return pods.isEmpty()
         ? cluster.getStatus() == null || cluster.getStatus().founding() == null
-        : pods.stream().anyMatch(MemberResources::isMarked);
+        : pods.stream().map(Pod::getMetadata).anyMatch(MemberResources::isMarked);
   }
 
-  private static boolean isMarked(HasMetadata pod) {
-    return pod.getMetadata().getAnnotations().containsKey(ANNOTATION);
+  private static boolean isMarked(@Nullable ObjectMeta pod) {
+    return pod != null && pod.getAnnotations().containsKey(ANNOTATION);
   }
 
   static Map<String, String> annotations(Effective effective) {

@@ -149,7 +149,9 @@ class ObservationTest {
     var wanted = facts(CLUSTER + from, null).wanted();
     assertEquals(facts(CLUSTER, null).wanted().children(), wanted.children());
     assertNotEquals(wanted.children(), wanted.founding().orElseThrow().children());
-    assertFalse(wanted.founding().orElseThrow().bumped());
+    assertTrue(wanted.founding().orElseThrow().bumped());
+    var unbumped = from.replace("}}}", ", bumpRevision: 0}}}");
+    assertFalse(facts(CLUSTER + unbumped, null).wanted().founding().orElseThrow().bumped());
     var bumped = from.replace("}}}", ", bumpRevision: 5, markCompacted: true}}}");
     assertTrue(facts(CLUSTER + bumped, null).wanted().founding().orElseThrow().bumped());
   }
