@@ -1,4 +1,5 @@
-# A cluster of three members; what else it can say: kubectl explain kvcluster.spec
+# A cluster of three members, with TLS and authentication. Applications connect with the Secret demo-app.
+# What else it can say: kubectl explain kvcluster.spec
 apiVersion: kelvin.dev/v1alpha1
 kind: KvCluster
 metadata:

@@ -1,6 +1,5 @@
-# A cluster for production. It needs three Kubernetes nodes, a bucket for its backups, and two Secrets:
+# A cluster for production. It needs three Kubernetes nodes, a bucket for its backups, and a Secret:
 #   kubectl create secret generic bucket --from-literal AWS_ACCESS_KEY_ID=… --from-literal AWS_SECRET_ACCESS_KEY=…
-#   kubectl create secret generic shop-password --from-literal=password="$(openssl rand -hex 24)"
 apiVersion: kelvin.dev/v1alpha1
 kind: KvCluster
 metadata:
@@ -26,17 +25,15 @@ spec:
         - topologyKey: kubernetes.io/hostname
           labelSelector:
             matchLabels: {app.kubernetes.io/name: kelvin, app.kubernetes.io/instance: production}
-  tls:
-    # Applications need a password, and ca.crt of the Secret production-client-tls.
-    clientCertificates: None
   auth:
     roles:
     - name: shop
       permissions: [{access: readwrite, prefix: /shop/}]
     users:
-    - name: shop
-      roles: [shop]
-      passwordSecret: {name: shop-password}
+    # The application connects with the Secret production-shop.
+    - {name: shop, roles: [shop]}
+    # Without this line, the user app may read and write all keys.
+    - {name: app, roles: []}
   backup:
     # A lost cluster comes back with its newest backup. It starts empty only if the bucket answers and has none.
     # Name your own bucket. Each cluster needs a prefix of its own.

@@ -15,7 +15,5 @@ metadata:
 spec:
   replicas: 3
   storage: {size: 1Gi}
-  tls: {optional: false}
-  auth: {users: []}
   backup:
     target: {claimName: backups}

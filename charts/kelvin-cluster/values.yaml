@@ -49,8 +49,9 @@ storage:
 # protocols:
 #   cache: true
 #   json: true
-# tls: {enabled: true}
-# auth: {enabled: true}
+# A new cluster has TLS and authentication. Without these values, an existing one keeps what it has.
+# tls: {enabled: false}
+# auth: {enabled: false}
 # backup:
 #   target: {url: s3://backups/demo, region: eu-central-1, secretName: bucket}
 # A new cluster restores the newest backup if there is one. For an earlier moment, see docs/kubernetes-backup.md:

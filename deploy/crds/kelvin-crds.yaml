@@ -105,20 +105,25 @@ spec:
           spec:
             default: {}
             description: The desired state of the cluster. An empty spec means three
-              members with volumes of 10Gi. You can change every field later, unless
-              its description says otherwise.
+              members with volumes of 10Gi, TLS and authentication. You can change
+              every field later, unless its description says otherwise.
             properties:
               auth:
-                description: 'Users and their passwords. An empty object is enough:
-                  clients then have to log in, and the operator makes a password for
-                  the user root and writes it to the Secret NAME-root. If you remove
-                  this field, clients no longer have to log in, and the users stay
-                  in the cluster. Needs members of 0.2.0 or later.'
+                description: Users and their passwords. Clients of a new cluster have
+                  to log in unless enabled is false. The Secret NAME-app has all that
+                  an application needs, and NAME-root has the password of root. If
+                  you remove this field or one of its own, the cluster keeps what
+                  it has. Needs members of 0.2.0 or later.
                 properties:
+                  enabled:
+                    description: 'Set it to false if clients are not to log in. The
+                      users stay in the cluster. Default: true if spec.auth is there.'
+                    type: boolean
                   roles:
                     description: Roles for users. The operator undoes all other changes
                       of these roles, and leaves other roles alone. It deletes a role
-                      that you remove from this list.
+                      that you remove from this list. The role kelvin-app may read
+                      and write all keys, unless you declare it.
                     items:
                       properties:
                         name:
@@ -186,7 +191,9 @@ spec:
                   users:
                     description: Users. The operator undoes all other changes of these
                       users, and leaves other users alone. It deletes a user that
-                      you remove from this list.
+                      you remove from this list. There is also the user app with the
+                      role kelvin-app, unless you declare it with other roles. A cluster
+                      that had authentication before 0.6.0 has neither.
                     items:
                       properties:
                         name:
@@ -196,7 +203,9 @@ spec:
                           type: string
                         passwordSecret:
                           description: Where the password is. When the Secret changes,
-                            the user gets the new password.
+                            the user gets the new password. Without this field, the
+                            operator keeps the Secret NAME-USER, with the address
+                            of the cluster, a password and a certificate.
                           properties:
                             key:
                               default: password
@@ -224,7 +233,6 @@ spec:
                           type: array
                       required:
                       - name
-                      - passwordSecret
                       type: object
                     maxItems: 64
                     type: array
@@ -235,6 +243,11 @@ spec:
                     - message: 'the users root and kelvin-operator are there already:
                         choose another name'
                       rule: self.all(u, !(u.name in ['root', 'kelvin-operator']))
+                    - message: a user without passwordSecret gets the Secret CLUSTER-USER,
+                        so its name has at most 63 small letters, digits and dashes,
+                        and ends with neither -tls nor -token
+                      rule: self.all(u, has(u.passwordSecret) || u.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                        && size(u.name) <= 63 && !u.name.matches('-(tls|token)$'))
                 type: object
               backup:
                 description: 'Backups: snapshots on a schedule, and every change between
@@ -478,7 +491,8 @@ spec:
                         type: string
                       userSecretName:
                         description: Secret with the keys username and password, of
-                          a user who has the role root in etcd. Needs spec.auth.
+                          a user who has the role root in etcd. The new cluster needs
+                          authentication.
                         maxLength: 253
                         minLength: 1
                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
@@ -705,8 +719,9 @@ spec:
                   from:
                     description: Who can connect to the client ports, in the format
                       of from in a NetworkPolicy (kubectl explain networkpolicy.spec.ingress.from).
-                      An empty list admits everybody. Without this field, pods of
-                      the same namespace and of tenantNamespaces can connect, or everybody
+                      An empty list admits everybody. If you remove the field, the
+                      list stays. In a cluster that never had it, pods of the same
+                      namespace and of tenantNamespaces can connect, or everybody
                       if a service for clients is a NodePort or LoadBalancer.
                     items:
                       properties:
@@ -2278,10 +2293,10 @@ spec:
                     !isQuantity(string(self.limits[k])) || quantity(string(self.requests[k])).compareTo(quantity(string(self.limits[k])))
                     <= 0)'
               tenantNamespaces:
-                description: Namespaces whose KvTenants can use the cluster. Without
-                  this field there are none, not even the cluster's own. If you remove
-                  an entry, its tenants lose their access, and their keys stay. Needs
-                  auth and cluster format 3.
+                description: Namespaces whose KvTenants can use the cluster. A new
+                  cluster has none, not even its own. If you remove an entry, its
+                  tenants lose their access, and their keys stay. If you remove the
+                  whole field, the entries stay. Needs auth and cluster format 3.
                 items:
                   properties:
                     limits:
@@ -2372,23 +2387,31 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               tls:
-                description: 'TLS on all ports. An empty object is enough: the operator
-                  makes the certificates, renews them, and leaves one for applications
-                  in the Secret NAME-client-tls. Clients then need a certificate,
-                  unless clientCertificates says otherwise. Switching TLS on or off
-                  causes rolling updates. Members of 0.1.0 do not start.'
+                description: TLS on all ports. A new cluster has it unless enabled
+                  is false. The operator makes the certificates and renews them. If
+                  you remove this field or one of its own, the cluster keeps what
+                  it has. Switching TLS on or off causes rolling updates. Members
+                  of 0.1.0 do not start with TLS.
                 properties:
                   clientCertificates:
-                    description: 'What the certificates of clients mean. User, the
-                      default: each client needs one, and its common name is a user.
-                      Required: each client needs one, and with auth a password, too.
-                      None: clients need only a password. Members always check each
-                      other''s certificates. A change causes a rolling update.'
+                    description: 'What the certificates of clients mean. Optional,
+                      which a new cluster has: a client needs a password, or a certificate
+                      whose common name is a user. Without authentication, or with
+                      members before 0.6.0, it is the same as User. User: each client
+                      needs a certificate, and its common name is a user. Required:
+                      each client needs one, and with auth a password, too. None:
+                      clients need only a password. Members always check each other''s
+                      certificates. A change causes a rolling update.'
                     enum:
                     - None
+                    - Optional
                     - Required
                     - User
                     type: string
+                  enabled:
+                    description: 'Set it to false for members without TLS. Default:
+                      true if spec.tls is there.'
+                    type: boolean
                   extraNames:
                     description: Host names and IP addresses at which clients reach
                       the members, in addition to those of the services and pods.
@@ -2425,26 +2448,24 @@ spec:
                     - name
                     type: object
                   optional:
-                    default: false
-                    description: 'Whether the members also take connections without
+                    description: Whether the members also take connections without
                       TLS. Set it to true while applications change to TLS or from
-                      it. Default: false.'
+                      it. A new cluster has false.
                     type: boolean
                   secretName:
                     description: Secret with a certificate for the members (tls.crt,
                       tls.key), and with the CAs of members and clients (ca.crt).
-                      Without this field, the operator makes the certificates. The
-                      certificate must be for clients and servers, and for all pods,
-                      for example *.demo-peers.shop.svc. The operator then creates
-                      no certificate for applications.
+                      A new cluster without this field gets certificates of the operator,
+                      and "" goes back to those. The certificate must be for clients
+                      and servers, and for all pods, for example *.demo-peers.shop.svc.
+                      The operator then creates no certificate for applications.
                     maxLength: 253
-                    minLength: 1
-                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
                     type: string
                 type: object
                 x-kubernetes-validations:
                 - message: set tls.secretName or tls.issuerRef, not both
-                  rule: '!(has(self.secretName) && has(self.issuerRef))'
+                  rule: self.?secretName.orValue('') == '' || !has(self.issuerRef)
               version:
                 description: Version of Kelvin, for example 0.4.0. It is the tag of
                   the operator's default image. If neither version nor image is set,
@@ -2460,32 +2481,34 @@ spec:
               rule: '!(has(self.version) && has(self.image))'
             - message: 'with tls, the volume kelvin-tls is the operator''s: choose
                 another name'
-              rule: '!has(self.tls) || !has(self.pod) || !has(self.pod.volumes) ||
-                self.pod.volumes.all(v, v.name != ''kelvin-tls'')'
+              rule: '!has(self.tls) || !self.?tls.enabled.orValue(true) || !has(self.pod)
+                || !has(self.pod.volumes) || self.pod.volumes.all(v, v.name != ''kelvin-tls'')'
             - message: 'with tls, /etc/kelvin-tls is mounted already: choose another
                 mountPath'
-              rule: '!has(self.tls) || !has(self.pod) || !has(self.pod.volumeMounts)
-                || self.pod.volumeMounts.all(m, m.mountPath != ''/etc/kelvin-tls'')'
-            - message: 'tls.clientCertificates: None needs auth, or everybody could
-                read and write'
-              rule: has(self.auth) || !has(self.tls) || !has(self.tls.clientCertificates)
-                || self.tls.clientCertificates != 'None'
-            - message: 'tenantNamespaces needs auth: {} in this spec, or every tenant
+              rule: '!has(self.tls) || !self.?tls.enabled.orValue(true) || !has(self.pod)
+                || !has(self.pod.volumeMounts) || self.pod.volumeMounts.all(m, m.mountPath
+                != ''/etc/kelvin-tls'')'
+            - message: 'tls.clientCertificates: None needs auth.enabled: true, or
+                everybody could read and write'
+              rule: self.?auth.enabled.orValue(true) || !self.?tls.enabled.orValue(true)
+                || self.?tls.clientCertificates.orValue('') != 'None'
+            - message: 'tenantNamespaces needs auth.enabled: true, or every tenant
                 could read all keys'
-              rule: has(self.auth) || !has(self.tenantNamespaces) || size(self.tenantNamespaces)
-                == 0
-            - message: 'an etcd with users needs auth: {} in this spec, or everybody
+              rule: self.?auth.enabled.orValue(true) || !has(self.tenantNamespaces)
+                || size(self.tenantNamespaces) == 0
+            - message: 'an etcd with users needs auth.enabled: true, or everybody
                 could read its keys here'
-              rule: has(self.auth) || !self.?bootstrap.fromEtcd.userSecretName.hasValue()
+              rule: self.?auth.enabled.orValue(true) || !self.?bootstrap.fromEtcd.userSecretName.hasValue()
             - message: bootstrap.fromEtcd needs clusterFormat 2 or later
               rule: self.?clusterFormat.orValue(2) >= 2 || !self.?bootstrap.fromEtcd.hasValue()
             - message: bootstrap.fromBackup needs a target, unless backup.target is
                 meant
               rule: has(self.backup) || !self.?bootstrap.fromBackup.hasValue() ||
                 has(self.bootstrap.fromBackup.target)
-            - message: 'an etcd with TLS needs tls: {} or auth: {} in this spec, or
-                everybody could read its keys here'
-              rule: has(self.auth) || has(self.tls) || !self.?bootstrap.fromEtcd.tlsSecretName.hasValue()
+            - message: 'an etcd with TLS needs tls.enabled: true or auth.enabled:
+                true, or everybody could read its keys here'
+              rule: self.?auth.enabled.orValue(true) || self.?tls.enabled.orValue(true)
+                || !self.?bootstrap.fromEtcd.tlsSecretName.hasValue()
             - message: 'hibernate needs volumes: with storage.ephemeral, the data
                 would end with the pods'
               rule: '!self.?hibernate.orValue(false) || !self.?storage.ephemeral.hasValue()'
@@ -2503,6 +2526,10 @@ spec:
             description: The state of the cluster as last observed, and the operator's
               own records.
             properties:
+              access:
+                description: What the cluster has for tls, auth, network and tenantNamespaces,
+                  in JSON. It counts for each of their fields that the spec lacks.
+                type: string
               auth:
                 description: The users and roles for which the operator is responsible.
                   It deletes those that the spec no longer declares.

@@ -1,10 +1,5 @@
 {{- /* What other charts have at the top goes into the spec's pod, whose own fields win. */}}
-{{- $spec := omit .Values "name" "labels" "annotations" "waitJob" "enabled" "global" "tls" "auth" }}
-{{- range $field, $value := pick .Values "tls" "auth" }}
-{{- if include "kelvin-cluster.on" $value }}
-{{- $_ := set $spec $field (omit $value "enabled") }}
-{{- end }}
-{{- end }}
+{{- $spec := omit .Values "name" "labels" "annotations" "waitJob" "enabled" "global" }}
 {{- $pod := dict }}
 {{- range $value, $field := dict "affinity" "affinity" "env" "env" "imagePullSecrets" "imagePullSecrets" "nodeSelector" "nodeSelector" "podAnnotations" "annotations" "podLabels" "labels" "priorityClassName" "priorityClassName" "tolerations" "tolerations" "topologySpreadConstraints" "topologySpreadConstraints" }}
 {{- with get $spec $value }}

@@ -10,6 +10,7 @@ import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.decide.Step;
 import dev.kelvin.operator.facts.Auth;
 import dev.kelvin.operator.observe.AuthReading;
+import dev.kelvin.operator.observe.Passwords;
 import dev.kelvin.proto.authpb.Permission;
 import dev.kelvin.proto.etcdserverpb.AuthDisableRequest;
 import dev.kelvin.proto.etcdserverpb.AuthEnableRequest;
@@ -26,17 +27,13 @@ import dev.kelvin.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.kelvin.proto.etcdserverpb.AuthUserRevokeRoleRequest;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
-import java.util.Base64;
 import java.util.List;
 
 /**
  * Changes the users and roles of a cluster by calls to etcd's service Auth, as the user whose login
  * succeeded when they were read.
  */
-public final class Accounts {
-  private static final int PASSWORD_BYTES = 24;
-  private static final SecureRandom RANDOM = new SecureRandom();
+final class Accounts {
 
   private final AuthSession session;
   private final AuthReading seen;
@@ -48,13 +45,7 @@ public final class Accounts {
 
   /** Makes a Secret with a new password. */
   static Secret password(KvCluster cluster, String user) {
-    return Children.password(cluster, user, randomText());
-  }
-
-  public static String randomText() {
-    var password = new byte[PASSWORD_BYTES];
-    RANDOM.nextBytes(password);
-    return Base64.getUrlEncoder().encodeToString(password);
+    return Children.password(cluster, user, Passwords.randomText());
   }
 
   /**

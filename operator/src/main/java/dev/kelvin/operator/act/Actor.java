@@ -69,6 +69,7 @@ public final class Actor {
       case Step.Wait _ -> {
         if (!facts.wanted().paused()) {
           objects.keepAuthority(seen);
+          objects.markAccess(seen, facts);
         }
       }
       case Step.RecordFounding _, Step.AdoptFounding _, Step.RecordAuth _ -> {
@@ -82,6 +83,7 @@ public final class Actor {
         objects.announceCertificates(seen, now);
       }
       case Step.CreatePassword(var user) -> objects.write(seen, Accounts.password(cluster, user));
+      case Step.ApplyUserSecret(var user) -> objects.writeUserSecret(seen, user);
       case Step.AuthChange change -> Accounts.change(admin, seen.auth(), change);
       case Step.MarkFounding(var founding, boolean statefulSet, var claims) -> {
         if (statefulSet) {

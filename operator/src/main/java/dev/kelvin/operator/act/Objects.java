@@ -1,14 +1,18 @@
 package dev.kelvin.operator.act;
 
 import dev.kelvin.operator.children.Children;
+import dev.kelvin.operator.children.Effective;
 import dev.kelvin.operator.children.Names;
 import dev.kelvin.operator.children.PeerToken;
 import dev.kelvin.operator.children.PodTls;
 import dev.kelvin.operator.children.Shape;
 import dev.kelvin.operator.decide.Step.ClaimId;
+import dev.kelvin.operator.facts.Facts;
+import dev.kelvin.operator.facts.Founding;
 import dev.kelvin.operator.facts.Task;
 import dev.kelvin.operator.facts.Tls.Mode;
 import dev.kelvin.operator.observe.Observation;
+import dev.kelvin.operator.observe.Passwords;
 import dev.kelvin.operator.report.Words;
 import io.fabric8.kubernetes.api.model.DeleteOptions;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
@@ -17,6 +21,7 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
@@ -33,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Writes Kubernetes objects. Child objects are written with server-side apply. Marks on objects
@@ -109,13 +115,53 @@ public final class Objects {
     client.resource(secret).fieldManager(BUILDER).forceConflicts().serverSideApply();
   }
 
+  /** Writes the Secret of a user, unless it was created or changed since it was read. */
+  void writeUserSecret(Observation seen, String user) {
+    var change = seen.userSecrets().get(user);
+    if (change.present().isPresent()) {
+      Patches.set(client, change.present().get(), Map.of("/data", change.data()));
+    } else {
+      var meta = Children.lasting(seen.cluster(), Children.names(seen.cluster()).password(user));
+      client
+          .resource(new SecretBuilder().withMetadata(meta).withData(change.data()).build())
+          .create();
+    }
+  }
+
+  /** Copies the record of access to what can outlast the status, or the KvCluster. */
+  void markAccess(Observation seen, Facts facts) {
+    var founding = facts.recorded().founding().map(Founding::clusterId);
+    var names = Children.names(seen.cluster());
+    var claims =
+        facts.claims().stream()
+            .filter(claim -> !claim.deleting() && founding.isPresent())
+            .filter(claim -> claim.founding().map(Founding::clusterId).equals(founding))
+            .map(claim -> names.claim(claim.ordinal()))
+            .toList();
+    var mark = Effective.of(seen.cluster()).access().mark();
+    Stream.<HasMetadata>concat(
+            Stream.ofNullable(seen.statefulSet()).filter(set -> Children.isOf(seen.cluster(), set)),
+            seen.claims().stream().filter(claim -> claims.contains(claim.getMetadata().getName())))
+        .filter(object -> !mark.equals(object.getMetadata().getAnnotations().get(Names.ACCESS)))
+        .forEach(
+            object ->
+                client
+                    .resource(object)
+                    .patch(
+                        MARK,
+                        metadata(
+                            object.getMetadata().getUid(),
+                            "annotations",
+                            Map.of(Names.ACCESS, mark))));
+  }
+
   /**
    * Returns the cluster's token, and makes it if there is none. Empty if the API server forbids
    * that: only a node that is locked needs it, and its refusal says so.
    */
   Optional<String> peerToken(Observation seen) {
     var name = Children.names(seen.cluster()).peerToken();
-    var wanted = client.resource(Children.token(seen.cluster(), name, Accounts.randomText()));
+    var wanted = client.resource(Children.token(seen.cluster(), name, Passwords.randomText()));
     try {
       var secret = wanted.get();
       if (secret == null) {

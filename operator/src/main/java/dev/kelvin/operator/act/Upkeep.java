@@ -8,6 +8,7 @@ import dev.kelvin.operator.children.PeerToken;
 import dev.kelvin.operator.children.Policy;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.facts.Refusal;
+import dev.kelvin.operator.observe.Passwords;
 import dev.kelvin.operator.report.Words;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
@@ -210,7 +211,7 @@ public final class Upkeep {
       memory.metricsToken =
           Optional.ofNullable(client.resource(Children.token(cluster, name, "")).get())
               .flatMap(PeerToken::in)
-              .orElseGet(Accounts::randomText);
+              .orElseGet(Passwords::randomText);
     }
     return List.of(Children.token(cluster, name, memory.metricsToken));
   }

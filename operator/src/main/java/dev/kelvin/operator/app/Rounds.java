@@ -7,6 +7,7 @@ import dev.kelvin.operator.act.BackupRequests;
 import dev.kelvin.operator.act.Objects;
 import dev.kelvin.operator.act.Upkeep;
 import dev.kelvin.operator.admin.AdminException;
+import dev.kelvin.operator.children.Access;
 import dev.kelvin.operator.children.Children;
 import dev.kelvin.operator.children.Effective;
 import dev.kelvin.operator.crd.KvCluster;
@@ -210,12 +211,13 @@ final class Rounds {
           clock.instant());
       return Optional.of(IDLE);
     }
+    var recorded = withAccess(cluster.get(), course);
     // This comes before the observation, because a webhook may be slow, and the step has to follow
     // the observation at once.
-    if (!Effective.of(cluster.get()).paused()) {
-      tend(course, where, cluster.get(), watched);
+    if (!Effective.of(recorded).paused()) {
+      tend(course, where, recorded, watched);
     }
-    var looked = observer.look(cluster.get(), children, course.memory);
+    var looked = observer.look(recorded, children, course.memory);
     var now = clock.instant();
     var upgrade = upgrades.reasonToWait(where, looked, now);
     if (!upgrade.isEmpty() && !upgrade.equals(course.held) && upgrades.isHeld(now)) {
@@ -340,11 +342,31 @@ final class Rounds {
       var unwritten = course.children.unwritten();
       return seen.facts(children, refusals, unwritten, upgrade, since, freshId());
     } catch (IllegalArgumentException e) {
-      var story = new Story("RecordUnreadable", "nothing is decided: " + Words.of(e), true);
-      tell(course, seen.cluster(), story, story.message(), now);
-      undecided(seen.cluster(), story.reason(), story.message(), now);
-      throw e;
+      throw unreadable(seen.cluster(), course, e);
     }
+  }
+
+  /** Records who gets into the cluster. Nothing else is written before that. */
+  private KvCluster withAccess(KvCluster cluster, Course course) {
+    try {
+      var written = reporter.access(cluster, observer.access(cluster), clock.instant());
+      if (Access.recorded(written).isEmpty()) {
+        throw new IllegalArgumentException(
+            "the CRD has no status.access: apply the CRDs of this release");
+      }
+      return written;
+    } catch (IllegalArgumentException e) {
+      throw unreadable(cluster, course, e);
+    }
+  }
+
+  /** Reports a record that cannot be read, and returns the failure. */
+  private IllegalArgumentException unreadable(
+      KvCluster cluster, Course course, IllegalArgumentException failure) {
+    var story = new Story("RecordUnreadable", "nothing is decided: " + Words.of(failure), true);
+    tell(course, cluster, story, story.message(), clock.instant());
+    undecided(cluster, story.reason(), story.message(), clock.instant());
+    return failure;
   }
 
   /** Reports a cluster for which nothing can be decided, in its status and in the metrics. */

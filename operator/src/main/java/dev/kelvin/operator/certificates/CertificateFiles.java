@@ -27,7 +27,7 @@ public record CertificateFiles(
     Pem certificate, Pem key, Credential credential, Authorities authorities) {
   private static final String CERTIFICATE = "tls.crt";
   private static final String KEY = "tls.key";
-  private static final String AUTHORITIES = "ca.crt";
+  static final String AUTHORITIES = "ca.crt";
 
   /** What Java calls the key exchange of TLS 1.3, which the certificate does not determine. */
   private static final String ANY_KEY_EXCHANGE = "UNKNOWN";

@@ -2,6 +2,7 @@ package dev.kelvin.operator.children;
 
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.crd.Storage;
+import dev.kelvin.operator.crd.Tls;
 import dev.kelvin.operator.crd.Tls.ClientCertificates;
 import dev.kelvin.operator.facts.Task;
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -64,6 +65,7 @@ public record Children(String repository, String version, String namespace) {
     var annotations = new HashMap<>(Objects.requireNonNullElse(meta.getAnnotations(), Map.of()));
     annotations.put(Names.CHILDREN, digest(cluster, image, shape.snapshot()));
     annotations.put(Names.IMAGE, image);
+    annotations.put(Names.ACCESS, Effective.of(cluster).access().mark());
     meta.setAnnotations(annotations);
     return Workload.statefulSet(names, Effective.of(cluster), shape, image, meta);
   }
@@ -148,7 +150,9 @@ public record Children(String repository, String version, String namespace) {
     if (effective.clientCertificates() != ClientCertificates.User) {
       // Without this field, the digest is that of earlier releases.
       parts.put("clientCertificates", effective.clientCertificates());
-      parts.put("rootSecret", effective.auth().map(auth -> auth.rootSecretName()).orElse(null));
+      if (effective.clientCertificates() != ClientCertificates.Optional) {
+        parts.put("rootSecret", effective.auth().map(auth -> auth.rootSecretName()).orElse(null));
+      }
     }
     return DIGEST + digest(parts);
   }
@@ -202,12 +206,8 @@ public record Children(String repository, String version, String namespace) {
 
   /** The host names and IP addresses for which the nodes need a certificate. */
   public static List<String> hosts(KvCluster cluster) {
-    var tls = Effective.of(cluster).spec().tls();
-    var extra = tls == null ? null : tls.extraNames();
-    return Stream.concat(
-            names(cluster).hosts().stream(),
-            Objects.requireNonNullElse(extra, List.<String>of()).stream())
-        .toList();
+    var extra = Effective.of(cluster).tls().map(Tls::extraNames).orElse(List.of());
+    return Stream.concat(names(cluster).hosts().stream(), extra.stream()).toList();
   }
 
   /** Whether a digest has the present form. A digest of the first release does not. */

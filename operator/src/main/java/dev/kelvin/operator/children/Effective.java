@@ -1,5 +1,6 @@
 package dev.kelvin.operator.children;
 
+import com.google.common.base.Suppliers;
 import dev.kelvin.operator.crd.Auth;
 import dev.kelvin.operator.crd.Backup;
 import dev.kelvin.operator.crd.Bootstrap;
@@ -24,8 +25,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** The spec of a cluster, with the schema's default values for fields that are not set. */
+/**
+ * The spec of a cluster. A field that is not set has its default, or the value of the {@link
+ * Access} that is on record.
+ */
 public final class Effective {
   private static final KvClusterSpec EMPTY =
       new KvClusterSpec(
@@ -42,18 +48,26 @@ public final class Effective {
           null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
           null, null);
 
+  /** Until the first round has written the record, the spec counts only for what it says. */
+  private static final Access UNRECORDED =
+      Access.of(Mode.OFF, Tls.ClientCertificates.User, false, false);
+
   private final KvClusterSpec spec;
-
   private final boolean defaultResources;
+  private final Supplier<Access> access;
 
-  private Effective(KvClusterSpec spec, boolean defaultResources) {
-    this.spec = spec;
-    this.defaultResources = defaultResources;
+  private Effective(KvCluster cluster) {
+    spec = Objects.requireNonNullElse(cluster.getSpec(), EMPTY);
+    defaultResources = cluster.defaultResources();
+    access = Suppliers.memoize(() -> Access.recorded(cluster).orElse(UNRECORDED).with(spec));
   }
 
   public static Effective of(KvCluster cluster) {
-    return new Effective(
-        Objects.requireNonNullElse(cluster.getSpec(), EMPTY), cluster.defaultResources());
+    return new Effective(cluster);
+  }
+
+  public Access access() {
+    return access.get();
   }
 
   public KvClusterSpec spec() {
@@ -148,26 +162,33 @@ public final class Effective {
         p != null && Boolean.TRUE.equals(p.json()));
   }
 
+  /** Empty if the nodes are to have no TLS. */
+  Optional<Tls> tls() {
+    return Optional.of(access().tls()).filter(Tls::enabled);
+  }
+
   /** The TLS that the nodes are to have. */
   public Mode tlsMode() {
-    return spec.tls() == null
-        ? Mode.OFF
-        : Boolean.TRUE.equals(spec.tls().optional()) ? Mode.OPTIONAL : Mode.REQUIRED;
+    return tls()
+        .map(tls -> Boolean.TRUE.equals(tls.optional()) ? Mode.OPTIONAL : Mode.REQUIRED)
+        .orElse(Mode.OFF);
   }
 
   /** The Secret with the certificate for the nodes; empty if the spec names none. */
   public Optional<String> certificate() {
-    return Optional.ofNullable(spec.tls()).map(Tls::secretName);
+    return tls().map(Tls::secretName);
   }
 
   /** The issuer of cert-manager that makes the certificates; empty if there is none. */
   public Optional<IssuerReference> issuer() {
-    return Optional.ofNullable(spec.tls()).map(Tls::issuerRef);
+    return tls().map(Tls::issuerRef);
   }
 
   public Tls.ClientCertificates clientCertificates() {
-    return Optional.ofNullable(spec.tls())
+    return tls()
         .map(Tls::clientCertificates)
+        // Without users, the certificate is the only credential.
+        .filter(clients -> clients != Tls.ClientCertificates.None || access().auth().enabled())
         .orElse(Tls.ClientCertificates.User);
   }
 
@@ -178,16 +199,38 @@ public final class Effective {
 
   /** The users that the spec declares; empty if clients are not to log in. */
   public Optional<Auth> auth() {
-    return Optional.ofNullable(spec.auth());
+    return Optional.of(users()).filter(Auth::enabled);
+  }
+
+  /** Whether the user {@code app} is there without being declared. */
+  public boolean addsAppUser() {
+    return !Objects.equals(users().users(), access().auth().users());
+  }
+
+  private Auth users() {
+    return access().appUser() ? AppUser.addTo(access().auth()) : access().auth();
+  }
+
+  /**
+   * The users whose Secrets the operator keeps. With TLS they get them before they have to log in,
+   * so that applications can be ready for that.
+   */
+  public List<String> usersWithOwnSecret() {
+    return Stream.ofNullable(users().users())
+        .filter(_ -> tls().isPresent() || auth().isPresent())
+        .flatMap(List::stream)
+        .filter(user -> user.passwordSecret() == null)
+        .map(Auth.User::name)
+        .toList();
   }
 
   public List<TenantNamespace> tenantNamespaces() {
-    return Objects.requireNonNullElse(spec.tenantNamespaces(), List.of());
+    return Objects.requireNonNullElse(access().tenantNamespaces(), List.of());
   }
 
-  /** Who may connect. {@code from} is null if the spec does not set it. */
+  /** Who may connect. {@code from} is null if no spec has ever set it. */
   public Network network() {
-    return Objects.requireNonNullElse(spec.network(), new Network(null));
+    return access().network();
   }
 
   /** Neither labels nor annotations are null. */

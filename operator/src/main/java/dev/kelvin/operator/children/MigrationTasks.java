@@ -5,6 +5,7 @@ import dev.kelvin.operator.crd.FromEtcd;
 import dev.kelvin.operator.facts.Task;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** Builds the tasks that run {@code kelvin migrate}. */
@@ -21,11 +22,27 @@ public final class MigrationTasks {
         .put(Names.CUTOVER, Objects.toString(from.cutover(), "0"));
     return Map.of(
         Task.FOLLOW,
-        builder.deployment(Task.FOLLOW, command(builder, from, Task.FOLLOW)),
+        follower(builder, from),
         Task.CUTOVER,
         cutover,
         Task.ABANDON,
         job(builder, from, Task.ABANDON, OnFailure.REPEAT));
+  }
+
+  /** The schema cannot refuse a cluster that is open only because it has been so before. */
+  private static TaskObject follower(TaskBuilder builder, FromEtcd from) {
+    var follower = builder.deployment(Task.FOLLOW, command(builder, from, Task.FOLLOW));
+    var effective = Effective.of(builder.cluster());
+    boolean moreOpen =
+        effective.auth().isEmpty()
+            && (from.userSecretName() != null
+                || (from.tlsSecretName() != null && effective.tls().isEmpty()));
+    return moreOpen
+        ? new TaskObject(
+            follower.object(),
+            Optional.of(
+                "etcd asks for credentials, and this cluster does not: set spec.auth.enabled to true"))
+        : follower;
   }
 
   private static TaskObject job(

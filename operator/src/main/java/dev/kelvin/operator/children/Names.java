@@ -36,6 +36,9 @@ public record Names(String cluster, String namespace) {
    */
   public static final String FOUNDER = "kelvin.dev/founder";
 
+  /** Annotation of the StatefulSet and of each volume claim: the {@link Access#mark}. */
+  public static final String ACCESS = "kelvin.dev/access";
+
   /** Annotation of the StatefulSet: the last recovery that the spec asked for. */
   public static final String RECOVERY = "kelvin.dev/recovery";
 
@@ -200,7 +203,7 @@ public record Names(String cluster, String namespace) {
     return cluster + "-disk-size";
   }
 
-  /** The Secret with a password that the operator made for a user. */
+  /** The Secret that the operator makes for a user. */
   public String password(String user) {
     return cluster + "-" + user;
   }

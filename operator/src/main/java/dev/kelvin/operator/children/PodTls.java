@@ -4,8 +4,10 @@ import dev.kelvin.operator.crd.Tls.ClientCertificates;
 import dev.kelvin.operator.facts.Tls.Mode;
 import dev.kelvin.proto.users.User;
 import io.fabric8.generator.annotation.Required;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
@@ -24,6 +26,9 @@ public final class PodTls {
   private static final String VOLUME = "kelvin-tls";
   private static final String PATH = "/etc/kelvin-tls";
 
+  private static final String NAMES_USERS = "KELVIN_CLIENT_CERT_AUTH";
+  private static final String CLIENTS_CA = "KELVIN_TRUSTED_CA_FILE";
+
   private PodTls() {}
 
   /** The TLS that the node of a pod has. */
@@ -36,12 +41,28 @@ public final class PodTls {
     return of(set.getSpec().getTemplate().getMetadata());
   }
 
-  private static Mode of(ObjectMeta meta) {
+  /** The TLS of a pod or a template with this metadata. */
+  public static Mode of(ObjectMeta meta) {
     return Optional.ofNullable(meta)
         .map(ObjectMeta::getAnnotations)
         .map(a -> a.get(ANNOTATION))
         .map(Mode::valueOf)
         .orElse(Mode.OFF);
+  }
+
+  /** What a pod with TLS and without a record of its {@link Access} asks of clients. */
+  public static ClientCertificates demands(PodSpec pod) {
+    var variables =
+        pod.getContainers().stream()
+            .filter(container -> container.getName().equals(Names.CONTAINER))
+            .flatMap(container -> container.getEnv().stream())
+            .toList();
+    if (variables.stream().noneMatch(variable -> CLIENTS_CA.equals(variable.getName()))) {
+      return ClientCertificates.None;
+    }
+    return variables.contains(new EnvVar(NAMES_USERS, "false", null))
+        ? ClientCertificates.Required
+        : ClientCertificates.User;
   }
 
   static Map<String, String> annotations(Mode mode) {
@@ -58,9 +79,11 @@ public final class PodTls {
         variables.put("KELVIN_" + port + "TRUSTED_CA_FILE", PATH + "/ca.crt");
       }
       switch (clients) {
+        // Versions without this option ask every client for a certificate.
+        case Optional -> variables.put("OPTIONAL_KELVIN_CLIENT_CERT_OPTIONAL", "true");
         case User -> {}
-        case Required -> variables.put("KELVIN_CLIENT_CERT_AUTH", "false");
-        case None -> variables.remove("KELVIN_TRUSTED_CA_FILE");
+        case Required -> variables.put(NAMES_USERS, "false");
+        case None -> variables.remove(CLIENTS_CA);
       }
       // Applications have certificates of the same CA. They must not change the cluster.
       variables.put("KELVIN_PEER_CERT_ALLOWED_HOSTNAME", names.host(names.pod(0)));
@@ -70,6 +93,10 @@ public final class PodTls {
     }
     if (mode == Mode.OPTIONAL) {
       variables.put("KELVIN_TLS_OPTIONAL", "true");
+    }
+    if (mode != Mode.REQUIRED || clients == ClientCertificates.None) {
+      // This only lets a node start with an empty disk. It gets its users from the operator.
+      variables.put("OPTIONAL_KELVIN_OPEN", "true");
     }
     return variables;
   }

@@ -32,7 +32,7 @@ public record FromEtcd(
         @Pattern(Auth.SECRET)
         @Nullable String tlsSecretName,
     @JsonPropertyDescription(
-            "Secret with the keys username and password, of a user who has the role root in etcd. Needs spec.auth.")
+            "Secret with the keys username and password, of a user who has the role root in etcd. The new cluster needs authentication.")
         @Size(min = 1, max = 253)
         @Pattern(Auth.SECRET)
         @Nullable String userSecretName,

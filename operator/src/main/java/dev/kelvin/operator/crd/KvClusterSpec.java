@@ -16,30 +16,32 @@ import java.util.List;
 
 /** The spec of a KvCluster: the desired state of the cluster. */
 @JsonClassDescription(
-    "The desired state of the cluster. An empty spec means three members with volumes of 10Gi. You can change every field later, unless its description says otherwise.")
+    "The desired state of the cluster. An empty spec means three members with volumes of 10Gi, TLS and authentication. You can change every field later, unless its description says otherwise.")
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @ValidationRule(
     value = "!(has(self.version) && has(self.image))",
     message = "set version or image, not both: an image brings its own version")
 @ValidationRule(
     value =
-        "!has(self.tls) || !has(self.pod) || !has(self.pod.volumes) || self.pod.volumes.all(v, v.name != 'kelvin-tls')",
+        "!has(self.tls) || !self.?tls.enabled.orValue(true) || !has(self.pod) || !has(self.pod.volumes) || self.pod.volumes.all(v, v.name != 'kelvin-tls')",
     message = "with tls, the volume kelvin-tls is the operator's: choose another name")
 @ValidationRule(
     value =
-        "!has(self.tls) || !has(self.pod) || !has(self.pod.volumeMounts) || self.pod.volumeMounts.all(m, m.mountPath != '/etc/kelvin-tls')",
+        "!has(self.tls) || !self.?tls.enabled.orValue(true) || !has(self.pod) || !has(self.pod.volumeMounts) || self.pod.volumeMounts.all(m, m.mountPath != '/etc/kelvin-tls')",
     message = "with tls, /etc/kelvin-tls is mounted already: choose another mountPath")
 @ValidationRule(
     value =
-        "has(self.auth) || !has(self.tls) || !has(self.tls.clientCertificates) || self.tls.clientCertificates != 'None'",
-    message = "tls.clientCertificates: None needs auth, or everybody could read and write")
-@ValidationRule(
-    value = "has(self.auth) || !has(self.tenantNamespaces) || size(self.tenantNamespaces) == 0",
-    message = "tenantNamespaces needs auth: {} in this spec, or every tenant could read all keys")
-@ValidationRule(
-    value = "has(self.auth) || !self.?bootstrap.fromEtcd.userSecretName.hasValue()",
+        "self.?auth.enabled.orValue(true) || !self.?tls.enabled.orValue(true) || self.?tls.clientCertificates.orValue('') != 'None'",
     message =
-        "an etcd with users needs auth: {} in this spec, or everybody could read its keys here")
+        "tls.clientCertificates: None needs auth.enabled: true, or everybody could read and write")
+@ValidationRule(
+    value =
+        "self.?auth.enabled.orValue(true) || !has(self.tenantNamespaces) || size(self.tenantNamespaces) == 0",
+    message = "tenantNamespaces needs auth.enabled: true, or every tenant could read all keys")
+@ValidationRule(
+    value =
+        "self.?auth.enabled.orValue(true) || !self.?bootstrap.fromEtcd.userSecretName.hasValue()",
+    message = "an etcd with users needs auth.enabled: true, or everybody could read its keys here")
 @ValidationRule(
     value = "self.?clusterFormat.orValue(2) >= 2 || !self.?bootstrap.fromEtcd.hasValue()",
     message = "bootstrap.fromEtcd needs clusterFormat 2 or later")
@@ -48,9 +50,10 @@ import java.util.List;
         "has(self.backup) || !self.?bootstrap.fromBackup.hasValue() || has(self.bootstrap.fromBackup.target)",
     message = "bootstrap.fromBackup needs a target, unless backup.target is meant")
 @ValidationRule(
-    value = "has(self.auth) || has(self.tls) || !self.?bootstrap.fromEtcd.tlsSecretName.hasValue()",
+    value =
+        "self.?auth.enabled.orValue(true) || self.?tls.enabled.orValue(true) || !self.?bootstrap.fromEtcd.tlsSecretName.hasValue()",
     message =
-        "an etcd with TLS needs tls: {} or auth: {} in this spec, or everybody could read its keys here")
+        "an etcd with TLS needs tls.enabled: true or auth.enabled: true, or everybody could read its keys here")
 @ValidationRule(
     value = "!self.?hibernate.orValue(false) || !self.?storage.ephemeral.hasValue()",
     message = "hibernate needs volumes: with storage.ephemeral, the data would end with the pods")
@@ -95,13 +98,13 @@ public record KvClusterSpec(
     @JsonPropertyDescription("Protocols for clients, in addition to etcd's gRPC API.")
         Protocols protocols,
     @JsonPropertyDescription(
-            "TLS on all ports. An empty object is enough: the operator makes the certificates, renews them, and leaves one for applications in the Secret NAME-client-tls. Clients then need a certificate, unless clientCertificates says otherwise. Switching TLS on or off causes rolling updates. Members of 0.1.0 do not start.")
+            "TLS on all ports. A new cluster has it unless enabled is false. The operator makes the certificates and renews them. If you remove this field or one of its own, the cluster keeps what it has. Switching TLS on or off causes rolling updates. Members of 0.1.0 do not start with TLS.")
         Tls tls,
     @JsonPropertyDescription(
-            "Users and their passwords. An empty object is enough: clients then have to log in, and the operator makes a password for the user root and writes it to the Secret NAME-root. If you remove this field, clients no longer have to log in, and the users stay in the cluster. Needs members of 0.2.0 or later.")
+            "Users and their passwords. Clients of a new cluster have to log in unless enabled is false. The Secret NAME-app has all that an application needs, and NAME-root has the password of root. If you remove this field or one of its own, the cluster keeps what it has. Needs members of 0.2.0 or later.")
         Auth auth,
     @JsonPropertyDescription(
-            "Namespaces whose KvTenants can use the cluster. Without this field there are none, not even the cluster's own. If you remove an entry, its tenants lose their access, and their keys stay. Needs auth and cluster format 3.")
+            "Namespaces whose KvTenants can use the cluster. A new cluster has none, not even its own. If you remove an entry, its tenants lose their access, and their keys stay. If you remove the whole field, the entries stay. Needs auth and cluster format 3.")
         @Size(max = 1024)
         List<TenantNamespace> tenantNamespaces,
     @JsonPropertyDescription("Who can connect to the pods.") Network network,

@@ -57,6 +57,9 @@ public record KvClusterStatus(
             "What the operator has clients show: a certificate (TLS), a login (Auth), or both (TLS+Auth). Open means that everybody who can connect may read and write.")
         String security,
     @JsonPropertyDescription(
+            "What the cluster has for tls, auth, network and tenantNamespaces, in JSON. It counts for each of their fields that the spec lacks.")
+        String access,
+    @JsonPropertyDescription(
             "Primary: the cluster takes writes. Standby: it follows the backup of another cluster. Fenced: it was the primary until a failover.")
         String role,
     @JsonPropertyDescription("The state of a cluster that is or was a standby.")

@@ -11,7 +11,7 @@ import java.util.List;
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Network(
     @JsonPropertyDescription(
-            "Who can connect to the client ports, in the format of from in a NetworkPolicy (kubectl explain networkpolicy.spec.ingress.from). An empty list admits everybody. Without this field, pods of the same namespace and of tenantNamespaces can connect, or everybody if a service for clients is a NodePort or LoadBalancer.")
+            "Who can connect to the client ports, in the format of from in a NetworkPolicy (kubectl explain networkpolicy.spec.ingress.from). An empty list admits everybody. If you remove the field, the list stays. In a cluster that never had it, pods of the same namespace and of tenantNamespaces can connect, or everybody if a service for clients is a NodePort or LoadBalancer.")
         @Size(max = 64)
         @ValidationRule(
             value =

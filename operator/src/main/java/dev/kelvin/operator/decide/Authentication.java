@@ -35,6 +35,15 @@ final class Authentication implements Concern {
   /** Log entries of this format can contain users. */
   private static final int FORMAT = 2;
 
+  /** Writes the Secrets for applications. They are needed before the cluster is there. */
+  static final Concern SECRETS =
+      view ->
+          view.facts().auth().outdated().stream()
+              .sorted()
+              .<Step>map(Step.ApplyUserSecret::new)
+              .filter(step -> !view.waitsAsRefused(step))
+              .findFirst();
+
   /** Waits while the users are not as the spec declares them. */
   static final Concern MISSING = Authentication::missing;
 
@@ -43,6 +52,17 @@ final class Authentication implements Concern {
     return outdated(view).isPresent()
         ? Optional.empty()
         : steps(view).filter(step -> !view.waitsAsRefused(step)).findFirst();
+  }
+
+  /** Whether the first member of a cluster has yet to get the users that it can get. */
+  static boolean isPending(View view) {
+    var auth = view.facts().auth();
+    if (auth.declared().isEmpty() || view.ours().count() != 1) {
+      return false;
+    }
+    return auth.present().isEmpty()
+        ? view.facts().pods().stream().noneMatch(Pod::ready)
+        : new Authentication().next(view).isPresent();
   }
 
   /** A new cluster is locked from its first moment, so it needs root's password before. */
@@ -80,7 +100,9 @@ final class Authentication implements Concern {
         auth.unmade().stream()
             .filter(_ -> auth.declared().isPresent())
             // People use root's password, so it is not replaced when only its Secret is lost.
-            .filter(user -> !present.enabled() || user.equals(Auth.OPERATOR))
+            .filter(
+                user ->
+                    user.equals(Auth.OPERATOR) || (user.equals(Auth.ROOT) && !present.enabled()))
             .sorted()
             .map(Step.CreatePassword::new);
     // A standby has the users of its primary.

@@ -113,6 +113,13 @@ final class Conditions {
             "NoPodReady",
             "there is a leader, but the client service has no ready pod");
       }
+      if (awaitsUsers(view)) {
+        return new Condition(
+            Type.AVAILABLE,
+            false,
+            "UsersPending",
+            "the new cluster does not have all its users yet");
+      }
       var role = Switching.role(view);
       if (!role.isPrimary()) {
         return new Condition(
@@ -138,6 +145,11 @@ final class Conditions {
           : new Condition(Type.AVAILABLE, false, "NoMemberAnswers", silence(view));
     }
     return new Condition(Type.AVAILABLE, false, Leadership.reason(view), Leadership.message(view));
+  }
+
+  private static boolean awaitsUsers(View view) {
+    return view.operation().filter(o -> o.kind() == Kind.FOUND).isPresent()
+        && Authentication.isPending(view);
   }
 
   private static boolean anyPodReady(View view) {
@@ -304,7 +316,7 @@ final class Conditions {
           Type.DEGRADED,
           false,
           "AllWell",
-          view.serving().isPresent() && anyPodReady(view)
+          view.serving().isPresent() && anyPodReady(view) && !awaitsUsers(view)
               ? "every member is healthy"
               : "no trouble is known");
     }

@@ -16,6 +16,7 @@ import java.util.Optional;
  *   <li>{@link Adoption}: adopts a cluster that was founded earlier.
  *   <li>{@link Certification}: makes and renews the certificates if the spec asks for TLS.
  *   <li>{@link Children}: creates the StatefulSet, with a pod for every member.
+ *   <li>{@link Authentication#SECRETS}: writes the Secrets for applications.
  *   <li>{@link Hibernation}: stops the remaining pods of a hibernating cluster, or wakes it.
  *   <li>{@link BrokenPods}: replaces pods with an older template that do not work.
  *   <li>{@link QuorumRecovery}: recovers from a lost quorum if the spec asks for it.
@@ -57,6 +58,7 @@ public final class Decide {
           new Adoption(),
           new Certification(),
           new Children(),
+          Authentication.SECRETS,
           new Hibernation(),
           new BrokenPods(),
           new QuorumRecovery(),

@@ -129,7 +129,9 @@ final class Operations {
               .filter(r -> r.outcome() == Recovery.Outcome.BEGUN)
               .map(r -> "cluster " + View.hex(r.to()));
       case FOUND ->
-          view.founding().isEmpty() || FoundingOnce.isToBeCarriedOut(view)
+          view.founding().isEmpty()
+                  || FoundingOnce.isToBeCarriedOut(view)
+                  || (known.isPresent() && Authentication.isPending(view))
               ? Optional.of("a cluster")
               : Optional.empty();
       case REPLACE -> replacement(view, members, known).map(view::pod);

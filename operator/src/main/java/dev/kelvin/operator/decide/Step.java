@@ -27,6 +27,7 @@ public sealed interface Step {
           CreateAuthority _,
           ApplyCertificates _,
           CreatePassword _,
+          ApplyUserSecret _,
           SwitchFormat _,
           Demote _,
           StartTask _,
@@ -70,6 +71,9 @@ public sealed interface Step {
 
   /** Writes the Secret with a new password for a user. */
   record CreatePassword(String user) implements Step {}
+
+  /** Writes the Secret with all that a user needs to connect. A password in it stays. */
+  record ApplyUserSecret(String user) implements Step {}
 
   /**
    * Writes into the status for which users and roles the operator is responsible, with optimistic

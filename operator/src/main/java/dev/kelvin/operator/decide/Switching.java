@@ -70,10 +70,11 @@ final class Switching implements Concern {
         .isPresent();
   }
 
+  /** The standby of a primary without authentication asks for no login. */
   static boolean rootCanLogIn(Auth auth) {
     return auth.declared().isEmpty()
         || auth.present()
-            .filter(present -> present.enabled() && present.grants().isPresent())
+            .filter(present -> present.grants().isPresent())
             .filter(present -> !present.wrong().contains(Auth.ROOT))
             .isPresent();
   }

@@ -14,6 +14,7 @@ import java.util.Set;
  * @param rootSecret name of the Secret with root's password
  * @param missing why the password of a user is not known, by the name of the user
  * @param unmade users for whom the operator is to make a password, because there is no Secret
+ * @param outdated users whose Secrets, with address and certificate, have to be written
  */
 public record Auth(
     Optional<Grants> declared,
@@ -21,7 +22,8 @@ public record Auth(
     String trouble,
     String rootSecret,
     Map<String, String> missing,
-    Set<String> unmade) {
+    Set<String> unmade,
+    Set<String> outdated) {
   /** The user who may do everything, and the role that allows it. */
   public static final String ROOT = "root";
 
@@ -30,7 +32,7 @@ public record Auth(
 
   /** For a cluster without users. */
   public static final Auth NONE =
-      new Auth(Optional.empty(), Optional.empty(), "", "", Map.of(), Set.of());
+      new Auth(Optional.empty(), Optional.empty(), "", "", Map.of(), Set.of(), Set.of());
 
   /** The names are those in etcd. */
   public enum Access {
@@ -91,6 +93,7 @@ public record Auth(
   public Auth {
     missing = Map.copyOf(missing);
     unmade = Set.copyOf(unmade);
+    outdated = Set.copyOf(outdated);
   }
 
   /** Whether the password of a user is known. */

@@ -28,12 +28,13 @@ final class AuthFacts {
   static Auth of(Observation seen) {
     var read = seen.auth();
     return new Auth(
-        declared(seen.cluster()),
+        declared(seen.cluster()).map(read.passwords()::managed),
         read.present(),
         read.trouble(),
         Passwords.ofRoot(seen.cluster()),
         read.passwords().missing(),
-        read.passwords().unmade());
+        read.passwords().unmade(),
+        seen.userSecrets().keySet());
   }
 
   /** The users that the spec declares, and those that the operator needs. */

@@ -5,6 +5,8 @@ import dev.kelvin.operator.admin.AdminAddress;
 import dev.kelvin.operator.admin.AdminClient;
 import dev.kelvin.operator.admin.AdminException;
 import dev.kelvin.operator.admin.AuthSession;
+import dev.kelvin.operator.children.AppUser;
+import dev.kelvin.operator.children.Effective;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.facts.Auth;
 import dev.kelvin.operator.facts.Auth.Access;
@@ -13,6 +15,7 @@ import dev.kelvin.operator.facts.Auth.Managed;
 import dev.kelvin.operator.facts.Auth.Permission;
 import dev.kelvin.operator.facts.Auth.Present;
 import dev.kelvin.operator.facts.Auth.Range;
+import dev.kelvin.operator.observe.Passwords.App;
 import dev.kelvin.operator.report.Records;
 import dev.kelvin.operator.report.Words;
 import dev.kelvin.proto.authpb.Permission.Type;
@@ -63,9 +66,15 @@ final class AuthObserver {
 
   /**
    * @param leader client port of the leader; empty if it cannot be asked
+   * @param migrating whether a migration has yet to bring the users of etcd
    * @param memory memory of this cluster
    */
-  AuthReading look(KvCluster cluster, Optional<AdminAddress> leader, Memory memory, Instant now) {
+  AuthReading look(
+      KvCluster cluster,
+      Optional<AdminAddress> leader,
+      boolean migrating,
+      Memory memory,
+      Instant now) {
     var declared = AuthFacts.declared(cluster);
     var recorded = Records.managed(cluster.getStatus());
     if (declared.isEmpty() && recorded.isEmpty()) {
@@ -81,6 +90,10 @@ final class AuthObserver {
         return silent(Passwords.NONE, Words.of(e));
       }
       throw e;
+    }
+    boolean addsApp = Effective.of(cluster).addsAppUser();
+    if (addsApp && migrating) {
+      passwords = passwords.withoutApp(App.POSTPONED);
     }
     if (leader.isEmpty()) {
       return silent(passwords, "no leader can be asked");
@@ -103,7 +116,7 @@ final class AuthObserver {
       var known = memory.auth(version, now);
       return known.isPresent()
           ? known.get()
-          : memory.keep(version, read(session, version, memory, now));
+          : memory.keep(version, read(session, version, addsApp, memory, now));
     } catch (AdminException e) {
       if (e.code() == Status.Code.DEADLINE_EXCEEDED) {
         memory.mute(node, now);
@@ -126,25 +139,42 @@ final class AuthObserver {
         all.stream().flatMap(m -> m.users().stream()).collect(Collectors.toSet()));
   }
 
-  private static AuthReading read(AuthSession session, Version version, Memory memory, Instant now)
+  private static AuthReading read(
+      AuthSession session, Version version, boolean addsApp, Memory memory, Instant now)
       throws AdminException {
-    if (!version.enabled) {
-      var grants = grants(session, version.names);
-      return told(version, Optional.empty(), new Present(false, Optional.of(grants), Set.of()));
+    var login =
+        version.enabled ? administrator(session, version.passwords) : Optional.<String>empty();
+    if (version.enabled && login.isEmpty()) {
+      return told(version, version.passwords, login, new Present(true, Optional.empty(), Set.of()));
     }
-    for (var user : List.of(Auth.OPERATOR, Auth.ROOT)) {
-      if (isAdministrator(session, user, version.passwords)) {
-        var grants = grants(session, version.names);
-        var wrong = wrong(session, grants.users().keySet(), version.passwords, memory, now);
-        return told(version, Optional.of(user), new Present(true, Optional.of(grants), wrong));
-      }
-    }
-    return told(version, Optional.empty(), new Present(true, Optional.empty(), Set.of()));
+    var all = grants(session, version.names);
+    var passwords =
+        addsApp && AppUser.isForeign(all.users().getOrDefault(AppUser.NAME, Set.of()))
+            ? version.passwords.withoutApp(App.FOREIGN)
+            : version.passwords;
+    var grants = passwords.managed(all);
+    var wrong =
+        version.enabled
+            ? wrong(session, grants.users().keySet(), passwords, memory, now)
+            : Set.<String>of();
+    return told(
+        version, passwords, login, new Present(version.enabled, Optional.of(grants), wrong));
   }
 
-  private static AuthReading told(Version version, Optional<String> login, Present present) {
-    return new AuthReading(
-        Optional.of(version.node), version.passwords, login, Optional.of(present), "");
+  /** Logs in as the first of the operator's users that can. */
+  private static Optional<String> administrator(AuthSession session, Passwords passwords)
+      throws AdminException {
+    for (var user : List.of(Auth.OPERATOR, Auth.ROOT)) {
+      if (isAdministrator(session, user, passwords)) {
+        return Optional.of(user);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static AuthReading told(
+      Version version, Passwords passwords, Optional<String> login, Present present) {
+    return new AuthReading(Optional.of(version.node), passwords, login, Optional.of(present), "");
   }
 
   /**

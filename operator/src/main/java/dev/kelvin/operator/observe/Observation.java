@@ -51,6 +51,7 @@ import java.util.stream.Stream;
  * @param answers answers of the nodes, by the UID of the pod that was asked
  * @param secrets the certificates of the cluster
  * @param auth the users of the cluster
+ * @param userSecrets the Secrets of users that have to be written, by the name of the user
  */
 public record Observation(
     KvCluster cluster,
@@ -65,6 +66,7 @@ public record Observation(
     Map<String, Answer> answers,
     Secrets secrets,
     AuthReading auth,
+    Map<String, UserSecrets.Change> userSecrets,
     TaskReading tasks,
     Placement placement) {
 
@@ -99,6 +101,7 @@ public record Observation(
         answers,
         secrets,
         auth,
+        userSecrets,
         tasks,
         placement);
   }
@@ -228,7 +231,7 @@ public record Observation(
             .map(r -> new RecoveryWish(r.name(), r.survivor())),
         effective.clusterFormat(),
         effective.hibernate(),
-        Slips.of(effective),
+        Slips.of(cluster, auth.passwords().app()),
         new Standby.Wish(effective.standby(), effective.failover()));
   }
 

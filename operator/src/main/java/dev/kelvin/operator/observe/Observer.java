@@ -2,6 +2,7 @@ package dev.kelvin.operator.observe;
 
 import dev.kelvin.operator.admin.AdminAddress;
 import dev.kelvin.operator.admin.AdminClient;
+import dev.kelvin.operator.children.Access;
 import dev.kelvin.operator.children.Children;
 import dev.kelvin.operator.children.Effective;
 import dev.kelvin.operator.children.Extension;
@@ -10,6 +11,7 @@ import dev.kelvin.operator.children.Names;
 import dev.kelvin.operator.children.PodTls;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.facts.Answer;
+import dev.kelvin.operator.facts.Migration;
 import dev.kelvin.operator.facts.NodeStatus;
 import dev.kelvin.operator.facts.Recovery;
 import dev.kelvin.operator.facts.Tls.Mode;
@@ -88,6 +90,17 @@ public final class Observer {
         .filter(c -> c.getMetadata().getDeletionTimestamp() == null);
   }
 
+  /**
+   * The access that a cluster has now, with the changes that its spec asks for.
+   *
+   * @throws IllegalArgumentException if a record or a mark cannot be read
+   */
+  public Access access(KvCluster cluster) {
+    return Access.recorded(cluster)
+        .orElseGet(() -> UnrecordedAccess.of(cluster, client))
+        .with(Effective.of(cluster).spec());
+  }
+
   /** The types of other projects that the API server has. */
   public Set<Extension> extensions() {
     return surroundings().extensions;
@@ -114,6 +127,13 @@ public final class Observer {
     var claims = claims(names, pods, Observation.sizeBeforeHibernation(own));
     var uncreated = uncreated(set, pods, memory);
     var secrets = secrets(cluster, set, pods, memory);
+    var userSecrets =
+        UserSecrets.changes(
+            cluster,
+            secrets,
+            name ->
+                Optional.ofNullable(client.secrets().inNamespace(namespace).withName(name).get()),
+            clock.instant());
     // Before the nodes are asked, whose answers have to be fresh.
     var taskReading =
         tasks.look(cluster, children.taskImage(cluster), pods, memory, clock.instant());
@@ -137,7 +157,13 @@ public final class Observer {
         around.expandable,
         answers,
         secrets,
-        users.look(cluster, leader(cluster, pods, answers, secrets), memory, clock.instant()),
+        users.look(
+            cluster,
+            leader(cluster, pods, answers, secrets),
+            isMigrating(cluster, answers),
+            memory,
+            clock.instant()),
+        userSecrets,
         taskReading,
         placement);
   }
@@ -161,6 +187,15 @@ public final class Observer {
         .flatMap(p -> secrets.address(Children.names(cluster), p))
         .filter(address -> plain || address.tls().isPresent())
         .map(address -> address.at(Names.CLIENT_PORT));
+  }
+
+  private static boolean isMigrating(KvCluster cluster, Map<String, Answer> answers) {
+    return Effective.of(cluster).fromEtcd().isPresent()
+        && answers.values().stream()
+            .noneMatch(
+                a ->
+                    a instanceof NodeStatus node
+                        && node.migration().phase() == Migration.Phase.DONE);
   }
 
   /** The certificates of a cluster that has TLS, or is to have it. */

@@ -1,7 +1,11 @@
 package dev.kelvin.operator.observe;
 
+import dev.kelvin.operator.children.AppUser;
+import dev.kelvin.operator.children.Children;
 import dev.kelvin.operator.children.Effective;
+import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.facts.Slip;
+import dev.kelvin.operator.facts.Tls.Mode;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,9 +21,12 @@ final class Slips {
   /** That of a node's smallest disk plan. */
   private static final long MIN_VOLUME_BYTES = 128 * MIB;
 
+  private static final String OPEN = "OpenByOmission";
+
   private Slips() {}
 
-  static List<Slip> of(Effective effective) {
+  static List<Slip> of(KvCluster cluster, Passwords.App app) {
+    var effective = Effective.of(cluster);
     var spec = effective.spec();
     var slips = new ArrayList<Slip>();
     tinyRequest("resources", spec.resources()).ifPresent(slips::add);
@@ -37,7 +44,39 @@ final class Slips {
               "EmptyBootstrap",
               "spec.bootstrap is empty, so nothing is restored: set spec.bootstrap.fromBackup.target, or remove spec.bootstrap"));
     }
+    if (app == Passwords.App.FOREIGN) {
+      slips.add(
+          new Slip(
+              "AppUserTaken",
+              "its data has another user app, so the password in the Secret %s does not work: to give that user this password and all keys, add {name: app, roles: [kelvin-app]} to spec.auth.users; to leave it as it is, declare it with its roles and its passwordSecret"
+                  .formatted(Children.names(cluster).password(AppUser.NAME))));
+    }
+    openByOmission(cluster).ifPresent(slips::add);
     return slips;
+  }
+
+  private static Optional<Slip> openByOmission(KvCluster cluster) {
+    var effective = Effective.of(cluster);
+    var tls = Optional.ofNullable(effective.spec().tls());
+    boolean plainIsSaid =
+        tls.filter(given -> Boolean.FALSE.equals(given.enabled()) || given.optional() != null)
+            .isPresent();
+    if (effective.tlsMode() == Mode.REQUIRED) {
+      return Optional.empty();
+    }
+    if (effective.auth().isEmpty() && !(plainIsSaid && effective.spec().auth() != null)) {
+      return Optional.of(
+          new Slip(
+              OPEN,
+              "it asks clients for no credential, and its spec does not say so. To close it without a failed request: set spec.tls.enabled and spec.tls.optional to true, wait until it is Ready, let the applications connect with the Secret %s, and then set spec.tls.optional to false and spec.auth.enabled to true. To keep it open, set spec.tls.enabled and spec.auth.enabled to false"
+                  .formatted(Children.names(cluster).password(AppUser.NAME))));
+    }
+    return effective.tlsMode() == Mode.OPTIONAL && !plainIsSaid
+        ? Optional.of(
+            new Slip(
+                OPEN,
+                "it still takes connections without TLS: set spec.tls.optional to false when all applications use TLS"))
+        : Optional.empty();
   }
 
   private static Optional<Slip> tinyRequest(

@@ -1,6 +1,7 @@
 package dev.kelvin.operator.report;
 
 import com.google.common.collect.Range;
+import dev.kelvin.operator.children.Access;
 import dev.kelvin.operator.children.Children;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.crd.KvClusterStatus;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Writes the status and the events of clusters. The status is written with optimistic locking, so
@@ -78,6 +80,18 @@ public final class Reporter {
         now);
   }
 
+  /**
+   * Records who gets into a cluster, unless the status says so already.
+   *
+   * @return the cluster after the write
+   * @throws KubernetesClientException with 409 if another client has written in the meantime
+   */
+  public KvCluster access(KvCluster read, Access access, Instant now) {
+    return Access.recorded(read).equals(Optional.of(access))
+        ? read
+        : write(read, StatusReport.withAccess(read.getStatus(), access), now);
+  }
+
   private KvCluster write(KvCluster read, KvClusterStatus after, Instant now) {
     var before = read.getStatus();
     if (before != null && same(before, after) && isConfirmed(before, now)) {
@@ -128,6 +142,7 @@ public final class Reporter {
         s.backup(),
         s.restored(),
         s.security(),
+        s.access(),
         s.role(),
         s.standby(),
         null);

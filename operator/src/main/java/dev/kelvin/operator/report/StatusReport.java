@@ -1,5 +1,8 @@
 package dev.kelvin.operator.report;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kelvin.operator.children.Access;
 import dev.kelvin.operator.crd.KvClusterStatus;
 import dev.kelvin.operator.crd.KvClusterStatus.MemberStatus;
 import dev.kelvin.operator.crd.KvClusterStatus.Role;
@@ -32,7 +35,7 @@ public final class StatusReport {
   private static final KvClusterStatus NOTHING =
       new KvClusterStatus(
           null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-          null, null, null, null, null, null, null, null);
+          null, null, null, null, null, null, null, null, null);
 
   private StatusReport() {}
 
@@ -94,6 +97,7 @@ public final class StatusReport {
             : null,
         facts.tasks().backups().restored().map(BackupReport::point).orElse(last.restored()),
         security(facts),
+        last.access(),
         role,
         leader.isPresent() ? StandbyReport.of(leader.get().standby()) : last.standby(),
         time(now));
@@ -145,9 +149,25 @@ public final class StatusReport {
         s.backup(),
         s.restored(),
         s.security(),
+        s.access(),
         s.role(),
         s.standby(),
         time(now));
+  }
+
+  /**
+   * The status with another record of access.
+   *
+   * @param before the present status, or null
+   */
+  static KvClusterStatus withAccess(KvClusterStatus before, Access access) {
+    var json = new ObjectMapper();
+    ObjectNode status = json.valueToTree(before == null ? NOTHING : before);
+    if (!status.has("access") && status.has("auth")) {
+      // The spec may have lost its lists before there was a record of them. That deletes no user.
+      status.putObject("auth");
+    }
+    return json.convertValue(status.put("access", access.text()), KvClusterStatus.class);
   }
 
   /** A time as the status has it. Such texts sort as their times do. */

@@ -33,6 +33,8 @@ public record Story(String reason, String message, boolean warning) {
               renewed
                   ? normal("CertificatesRenewed", "makes new certificates")
                   : normal("AuthorityTrusted", "has nodes and applications trust the new CA, too");
+          case Step.ApplyUserSecret(var user) ->
+              normal("UserSecretWritten", "writes the Secret of the user %s", user);
           case Step.CreatePassword(var user) ->
               normal("PasswordCreated", "makes a password for the user %s", user);
           case Step.ApplyRole(var name, boolean added, _, _) ->

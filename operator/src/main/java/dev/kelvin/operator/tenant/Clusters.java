@@ -5,6 +5,7 @@ import dev.kelvin.operator.admin.AdminClient;
 import dev.kelvin.operator.admin.AdminException;
 import dev.kelvin.operator.admin.AuthSession;
 import dev.kelvin.operator.certificates.CertificateFiles;
+import dev.kelvin.operator.certificates.ClientSecret;
 import dev.kelvin.operator.children.Children;
 import dev.kelvin.operator.children.Effective;
 import dev.kelvin.operator.children.Names;
@@ -143,7 +144,7 @@ public final class Clusters {
       var names = Children.names(cluster);
       var password =
           secret(names, names.password(Auth.OPERATOR))
-              .flatMap(secret -> TenantSecret.text(secret, TenantSecret.PASSWORD))
+              .flatMap(secret -> ClientSecret.text(secret, ClientSecret.PASSWORD))
               .orElseThrow(() -> unreachable("the operator has no password"));
       session.logIn(Auth.OPERATOR, password);
     }

@@ -15,6 +15,7 @@ import java.net.HttpURLConnection;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Objects;
+import java.util.Set;
 
 /** Gives or ends the access of single KvTenants, during a round with a cluster that answers. */
 final class Provisioner {
@@ -128,7 +129,9 @@ final class Provisioner {
             used.getKeys(),
             used.getLeases(),
             now.truncatedTo(ChronoUnit.SECONDS).toString()),
-        !effective.ownAuthority() && effective.clientCertificates() != ClientCertificates.None);
+        !effective.ownAuthority()
+            && Set.of(ClientCertificates.User, ClientCertificates.Required)
+                .contains(effective.clientCertificates()));
   }
 
   private void checkCluster() throws Obstacle {

@@ -1,5 +1,6 @@
 package dev.kelvin.operator.tenant;
 
+import dev.kelvin.operator.act.Patches;
 import dev.kelvin.operator.crd.KvTenant;
 import dev.kelvin.operator.crd.KvTenant.Status;
 import dev.kelvin.operator.crd.KvTenant.Usage;

@@ -1,21 +1,17 @@
 package dev.kelvin.operator.tenant;
 
-import dev.kelvin.operator.act.Accounts;
-import dev.kelvin.operator.certificates.CertificateFiles;
-import dev.kelvin.operator.children.Children;
-import dev.kelvin.operator.children.Effective;
-import dev.kelvin.operator.children.Names;
+import dev.kelvin.operator.act.Patches;
+import dev.kelvin.operator.certificates.ClientSecret;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.crd.KvTenant;
+import dev.kelvin.operator.observe.Passwords;
 import dev.kelvin.operator.tenant.Obstacle.Reason;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,9 +20,6 @@ import java.util.TreeMap;
 
 /** Keeps the Secret of a KvTenant, which is the only record of its password. */
 final class TenantSecret {
-  static final String PASSWORD = "password";
-  private static final String USERNAME = "username";
-  private static final String AUTHORITIES = "ca.crt";
 
   private TenantSecret() {}
 
@@ -52,17 +45,19 @@ final class TenantSecret {
               .formatted(name(tenant)));
     }
     var owner = TenantName.of(tenant);
-    var username = present.flatMap(secret -> text(secret, USERNAME));
+    var username = present.flatMap(secret -> ClientSecret.text(secret, ClientSecret.USERNAME));
     var password =
         present
-            .flatMap(secret -> text(secret, PASSWORD))
+            .flatMap(secret -> ClientSecret.text(secret, ClientSecret.PASSWORD))
             .filter(kept -> username.equals(Optional.of(owner.account(kept))))
-            .orElseGet(Accounts::randomText);
-    var data = new TreeMap<>(files(present, owner.account(password), cluster, connection, now));
-    data.put("endpoints", base64(endpoint(cluster, connection.nodes().isPresent())));
-    data.put("prefix", base64(tenant.getSpec().prefix()));
-    data.put(USERNAME, base64(owner.account(password)));
-    data.put(PASSWORD, base64(password));
+            .orElseGet(Passwords::randomText);
+    var data =
+        new ClientSecret(cluster, connection.nodes(), connection.authority())
+            .data(present, owner.account(password), password, tenant.getSpec().prefix(), now)
+            .orElseThrow(
+                () ->
+                    new Obstacle(
+                        Reason.CertificatePending, "the nodes do not trust the cluster's CA yet"));
     if (present.isEmpty()) {
       secrets.resource(build(tenant, data)).create();
     } else {
@@ -90,31 +85,6 @@ final class TenantSecret {
               "/metadata/ownerReferences",
               owners(tenant)));
     }
-  }
-
-  private static Map<String, String> files(
-      Optional<Secret> present, String user, KvCluster cluster, Connection connection, Instant now)
-      throws Obstacle {
-    if (connection.nodes().isEmpty()) {
-      return Map.of();
-    }
-    var nodes = connection.nodes().get();
-    if (!Effective.of(cluster).ownAuthority()) {
-      return Map.of(AUTHORITIES, Objects.requireNonNull(nodes.data().get(AUTHORITIES)));
-    }
-    return TenantCertificate.of(
-            present.flatMap(CertificateFiles::usable), user, nodes, connection.authority(), now)
-        .data();
-  }
-
-  private static String endpoint(KvCluster cluster, boolean secured) {
-    var names = Children.names(cluster);
-    return "%s://%s.%s.svc:%d"
-        .formatted(
-            secured ? "https" : "http",
-            names.clientService(),
-            names.namespace(),
-            Names.CLIENT_PORT);
   }
 
   private static boolean isOf(KvTenant tenant, Secret secret) {
@@ -147,14 +117,5 @@ final class TenantSecret {
             .withUid(tenant.getMetadata().getUid())
             .withController(true)
             .build());
-  }
-
-  static Optional<String> text(Secret secret, String key) {
-    return Optional.ofNullable(secret.getData().get(key))
-        .map(value -> new String(Base64.getDecoder().decode(value), StandardCharsets.UTF_8));
-  }
-
-  private static String base64(String text) {
-    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
   }
 }

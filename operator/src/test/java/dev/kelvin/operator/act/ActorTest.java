@@ -150,6 +150,7 @@ class ActorTest {
             Map.of(),
             Secrets.NONE,
             AuthReading.NONE,
+            Map.of(),
             TaskReading.NONE,
             Placement.UNKNOWN);
     try (var api = new FakeApiServer()) {

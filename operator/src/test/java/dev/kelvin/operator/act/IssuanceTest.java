@@ -66,6 +66,7 @@ class IssuanceTest {
         Map.of(),
         new Secrets(source, clientSource, nodes, clients, true, Optional.empty()),
         AuthReading.NONE,
+        Map.of(),
         TaskReading.NONE,
         Placement.UNKNOWN);
   }

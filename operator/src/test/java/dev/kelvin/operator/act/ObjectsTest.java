@@ -84,6 +84,7 @@ class ObjectsTest {
         Map.of(),
         secrets,
         AuthReading.NONE,
+        Map.of(),
         TaskReading.NONE,
         Placement.UNKNOWN);
   }

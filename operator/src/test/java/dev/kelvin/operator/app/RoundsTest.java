@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kelvin.operator.FakeApiServer;
 import dev.kelvin.operator.FakeApiServer.Asked;
 import dev.kelvin.operator.act.Actor;
@@ -13,10 +14,14 @@ import dev.kelvin.operator.act.Objects;
 import dev.kelvin.operator.act.Upkeep;
 import dev.kelvin.operator.admin.AdminClient;
 import dev.kelvin.operator.app.Rounds.Course;
+import dev.kelvin.operator.children.Access;
 import dev.kelvin.operator.children.Children;
+import dev.kelvin.operator.children.Effective;
+import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.observe.Observer;
 import dev.kelvin.operator.report.Reporter;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -74,7 +79,21 @@ class RoundsTest {
     api.close();
   }
 
+  /**
+   * A cluster with its record. It is open by default, so that its first step is the StatefulSet.
+   */
   private void cluster(String rest) {
+    unrecorded(rest);
+    var held = (ObjectNode) Serialization.unmarshal(api.held(CLUSTER), JsonNode.class);
+    for (var field : List.of("tls", "auth")) {
+      held.withObject("/spec").putIfAbsent(field, held.objectNode().put("enabled", false));
+    }
+    var access = Effective.of(Serialization.unmarshal(held.toString(), KvCluster.class)).access();
+    held.withObject("/status").put("access", access.text());
+    api.put(CLUSTER, held.toString());
+  }
+
+  private void unrecorded(String rest) {
     api.put(
         CLUSTER,
         """
@@ -123,6 +142,28 @@ class RoundsTest {
     assertEquals("ChildrenApplied", event.at("/reason").asText());
     assertEquals("u-1", event.at("/regarding/uid").asText());
     assertEquals("2026-01-01T12:00:00.000000Z", event.at("/eventTime").asText());
+  }
+
+  @Test
+  void aNewClusterIsOnRecordAsClosedBeforeAnythingElseIsWritten() {
+    unrecorded("}");
+    rounds.run("shop", "demo", List.of(), course);
+
+    assertEquals(
+        Access.OF_NEW_CLUSTER,
+        Access.parse(api.writes.getFirst().body().at("/status/access").asText()));
+    assertEquals(List.of(), writes("PATCH " + SET), "the certificates come first");
+  }
+
+  @Test
+  void usersThatLeftTheSpecBeforeTheFirstRecordAreNotDeleted() {
+    statefulSet("u-1", 3, "kelvin:1.2.3", "{}");
+    unrecorded("}\nstatus: {auth: {users: [shop]}}");
+    rounds.run("shop", "demo", List.of(), course);
+
+    var status = api.writes.getFirst().body().at("/status");
+    assertTrue(Access.parse(status.at("/access").asText()).auth().enabled());
+    assertEquals("{}", status.at("/auth").toString());
   }
 
   @Test

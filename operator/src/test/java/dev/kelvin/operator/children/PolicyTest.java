@@ -74,7 +74,12 @@ class PolicyTest {
     // As in a NetworkPolicy, nobody named is everybody.
     assertEquals(List.of(), ingress("{network: {from: []}}", false).getFirst().getFrom());
     for (var exposed : List.of("client: {type: LoadBalancer}", "leader: {type: NodePort}")) {
-      assertEquals(List.of(), ingress("{services: {" + exposed + "}}", false).getFirst().getFrom());
+      var rules = ingress("{services: {" + exposed + "}}", false);
+      assertEquals(List.of(), rules.getFirst().getFrom());
+      assertEquals(
+          List.of("client", "http"),
+          rules.getFirst().getPorts().stream().map(port -> port.getPort().getStrVal()).toList());
+      assertEquals(ingress("{}", false).getLast(), rules.getLast(), "the peer port stays closed");
     }
   }
 

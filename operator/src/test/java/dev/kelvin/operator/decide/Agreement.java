@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 public final class Agreement {
   /** The reasons for which a cluster is unavailable although nothing is wrong. */
   private static final Set<String> HARMLESS =
-      Set.of("NotFounded", "NoPodReady", "Hibernating", "Hibernated", "Waking");
+      Set.of("NotFounded", "NoPodReady", "UsersPending", "Hibernating", "Hibernated", "Waking");
 
   private Agreement() {}
 

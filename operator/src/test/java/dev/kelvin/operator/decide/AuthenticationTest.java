@@ -12,7 +12,10 @@ import dev.kelvin.operator.facts.Auth.Managed;
 import dev.kelvin.operator.facts.Auth.Permission;
 import dev.kelvin.operator.facts.Auth.Present;
 import dev.kelvin.operator.facts.Auth.Range;
+import dev.kelvin.operator.facts.Operation;
+import dev.kelvin.operator.facts.Operation.Kind;
 import dev.kelvin.operator.facts.Refusal;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +43,7 @@ class AuthenticationTest {
   private boolean lockedOut;
   private Set<String> wrong = Set.of();
   private Set<String> unmade = Set.of();
+  private Set<String> outdated = Set.of();
   private Map<String, String> missing = Map.of();
 
   /** Clients log in, and the cluster has what the spec declares: one user who reads. */
@@ -66,7 +70,8 @@ class AuthenticationTest {
             "",
             "demo-root",
             missing,
-            unmade);
+            unmade,
+            outdated);
     return given;
   }
 
@@ -206,5 +211,32 @@ class AuthenticationTest {
     assertFalse(given().condition(Type.STALLED).holds());
     given.outdated(2);
     assertTrue(given().step() instanceof Step.DeletePod, given().step()::toString);
+  }
+
+  @Test
+  void theSecretOfAUserIsWrittenWithoutALeader() {
+    outdated = Set.of("app");
+    given.lose(0);
+    given.lose(1);
+    assertEquals(new Step.ApplyUserSecret("app"), given().step());
+  }
+
+  /** People wait for the condition, and then log in. */
+  @Test
+  void aNewClusterIsAvailableOnlyWithItsUsers() {
+    given.operation =
+        Optional.of(new Operation(Kind.FOUND, "a cluster", 3, "recorded", Given.NOW, Instant.MAX));
+    for (int ordinal : new int[] {1, 2}) {
+      given.removeMember(ordinal);
+      given.addWaiting(ordinal);
+    }
+    users.remove("app");
+    assertEquals("UsersPending", given().condition(Type.AVAILABLE).reason());
+    users.putAll(declaredUsers);
+    assertTrue(given().condition(Type.AVAILABLE).holds());
+
+    given.operation = Optional.empty();
+    users.remove("app");
+    assertTrue(given().condition(Type.AVAILABLE).holds(), "a later user takes nothing away");
   }
 }

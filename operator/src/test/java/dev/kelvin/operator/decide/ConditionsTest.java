@@ -30,6 +30,7 @@ class ConditionsTest {
           "",
           "demo-root",
           Map.of(),
+          Set.of(),
           Set.of());
 
   /** Somebody may be about to delete the KvCluster, and go by this. */

@@ -3,12 +3,14 @@ package dev.kelvin.operator.decide;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kelvin.operator.facts.Auth;
 import dev.kelvin.operator.facts.Backups;
 import dev.kelvin.operator.facts.Standby;
 import dev.kelvin.operator.facts.Standby.Role;
 import dev.kelvin.operator.facts.Task;
 import dev.kelvin.operator.facts.TaskRun;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -64,6 +66,23 @@ class SwitchingTest {
     assertEquals(new Step.Demote(Given.CLUSTER, true), given.step());
     given.clusterFormat = 3;
     assertEquals("RoleImpossible", given.waits());
+  }
+
+  @Test
+  void aStandbyWithAuthenticationFollowsAPrimaryWithout() {
+    var none = Optional.of(new Auth.Grants(Map.of(), Map.of()));
+    given.auth =
+        new Auth(
+            none,
+            Optional.of(new Auth.Present(false, none, Set.of())),
+            "",
+            "demo-root",
+            Map.of(),
+            Set.of(),
+            Set.of());
+    given.standbyWish = new Standby.Wish(true, 0);
+    is(Role.STANDBY, false, 0, "");
+    assertEquals(new Step.StartTask(Task.STANDBY), given.step());
   }
 
   @Test

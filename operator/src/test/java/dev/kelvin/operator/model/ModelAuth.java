@@ -90,6 +90,10 @@ final class ModelAuth {
         users.computeIfPresent(user, (_, u) -> new User(newPassword(), u.roles));
         return "another password in the cluster for " + user;
       }
+      case 7 -> {
+        secrets.remove(NAMES.getFirst());
+        return "Secret of app lost";
+      }
       case 6 -> {
         if (changed.equals(Auth.ROOT)) {
           return "";
@@ -146,15 +150,23 @@ final class ModelAuth {
     if (declared.isEmpty() && recorded.isEmpty()) {
       return Auth.NONE;
     }
+    var outdated =
+        NAMES.stream()
+            .filter(
+                u ->
+                    declared.filter(d -> d.users().containsKey(u)).isPresent()
+                        && !secrets.containsKey(u))
+            .collect(Collectors.toSet());
     return new Auth(
         declared,
         asked ? Optional.of(present(recorded)) : Optional.empty(),
         asked ? "" : "nobody was asked",
         "demo-root",
         Map.of(),
-        Stream.of(Auth.ROOT, Auth.OPERATOR)
+        Stream.concat(Stream.of(Auth.ROOT, Auth.OPERATOR), outdated.stream())
             .filter(u -> !secrets.containsKey(u))
-            .collect(Collectors.toSet()));
+            .collect(Collectors.toSet()),
+        outdated);
   }
 
   private Present present(Optional<Managed> recorded) {

@@ -462,6 +462,7 @@ final class ModelOperator {
           }
         }
         case Step.CreatePassword(var user) -> kube.auth.createPassword(user);
+        case Step.ApplyUserSecret(var user) -> kube.auth.createPassword(user);
         case Step.AuthChange change -> kube.auth.act(change, interrupted);
         case Step.RecordAuth(var managed) -> {
           if (version == kube.statusVersion) {

@@ -1,5 +1,6 @@
 package dev.kelvin.operator.observe;
 
+import static dev.kelvin.operator.children.Access.OF_NEW_CLUSTER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +14,7 @@ import dev.kelvin.operator.admin.AdminClient;
 import dev.kelvin.operator.admin.AdminException;
 import dev.kelvin.operator.children.Children;
 import dev.kelvin.operator.crd.KvCluster;
+import dev.kelvin.operator.crd.KvClusterStatus;
 import dev.kelvin.operator.decide.Decision;
 import dev.kelvin.operator.decide.Step;
 import dev.kelvin.operator.decide.Summary;
@@ -21,6 +23,7 @@ import dev.kelvin.operator.facts.Auth.Permission;
 import dev.kelvin.operator.facts.Auth.Present;
 import dev.kelvin.operator.facts.Auth.Range;
 import dev.kelvin.operator.facts.Placement;
+import dev.kelvin.operator.observe.Passwords.App;
 import dev.kelvin.proto.authpb.UserAddOptions;
 import dev.kelvin.proto.etcdserverpb.AuthEnableRequest;
 import dev.kelvin.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
@@ -108,7 +111,7 @@ class AuthObserverTest {
   }
 
   private AuthReading look(AuthObserver by, Instant now) {
-    return by.look(CLUSTER, Optional.of(node.address()), memory, now);
+    return by.look(CLUSTER, Optional.of(node.address()), false, memory, now);
   }
 
   private Present present() {
@@ -130,6 +133,7 @@ class AuthObserverTest {
             Map.of(),
             Secrets.NONE,
             look(),
+            Map.of(),
             TaskReading.NONE,
             Placement.UNKNOWN);
     var facts = seen.facts(CHILDREN, List.of(), List.of(), "", NOON, 1);
@@ -176,6 +180,30 @@ class AuthObserverTest {
     assertEquals(Optional.of("kelvin-operator"), look().login());
     act(new Step.DisableAuth());
     assertEquals(new Present(false, AuthFacts.declared(CLUSTER), Set.of()), present());
+  }
+
+  /** As in data that was restored, or that a migration has brought. */
+  @Test
+  void anAppThatSomebodyElseMadeKeepsItsPasswordAndItsRoles() throws AdminException {
+    var cluster = cluster("{}");
+    cluster.setStatus(
+        Serialization.unmarshal(
+            "access: '%s'".formatted(OF_NEW_CLUSTER.text()), KvClusterStatus.class));
+    var leader = Optional.of(node.address());
+    assertEquals(
+        App.POSTPONED, observer.look(cluster, leader, true, new Memory(), NOON).passwords().app());
+    assertEquals(
+        App.MANAGED, observer.look(cluster, leader, false, new Memory(), NOON).passwords().app());
+
+    enable();
+    var read = observer.look(cluster, leader, false, new Memory(), NOON);
+    assertEquals(App.FOREIGN, read.passwords().app());
+    var needed = Set.of("root", "kelvin-operator");
+    assertEquals(needed, read.passwords().known().keySet());
+    assertEquals(needed, read.present().flatMap(Present::grants).orElseThrow().users().keySet());
+    assertEquals(
+        needed,
+        read.passwords().managed(AuthFacts.declared(cluster).orElseThrow()).users().keySet());
   }
 
   /** Otherwise a client could keep the operator from doing anything for the cluster. */
@@ -312,7 +340,7 @@ class AuthObserverTest {
     assertEquals(List.of(), node.logins);
     look(observer, NOON.plusSeconds(30));
     assertTrue(node.logins.contains("app"), node.logins::toString);
-    var restarted = observer.look(CLUSTER, Optional.of(node.address()), new Memory(), NOON);
+    var restarted = observer.look(CLUSTER, Optional.of(node.address()), false, new Memory(), NOON);
     assertEquals(Optional.empty(), restarted.present(), "its password may never have been set");
   }
 

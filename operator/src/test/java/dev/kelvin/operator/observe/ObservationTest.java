@@ -82,6 +82,7 @@ class ObservationTest {
             Map.of("p-1", SILENT, "p-2", SILENT),
             Secrets.NONE,
             AuthReading.NONE,
+            Map.of(),
             TaskReading.NONE,
             Placement.UNKNOWN)
         .facts(CHILDREN, List.of(), List.of(), "", Instant.EPOCH, 99);
@@ -326,6 +327,7 @@ class ObservationTest {
         Map.of(),
         Secrets.NONE,
         AuthReading.NONE,
+        Map.of(),
         TaskReading.NONE,
         Placement.UNKNOWN);
   }

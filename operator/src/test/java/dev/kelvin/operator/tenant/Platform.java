@@ -10,6 +10,7 @@ import dev.kelvin.operator.FakeAuth;
 import dev.kelvin.operator.admin.AdminClient;
 import dev.kelvin.operator.admin.AdminException;
 import dev.kelvin.operator.admin.AuthSession;
+import dev.kelvin.operator.certificates.ClientSecret;
 import dev.kelvin.operator.crd.KvTenant;
 import dev.kelvin.operator.report.Reporter;
 import dev.kelvin.proto.etcdserverpb.AuthEnableRequest;
@@ -184,9 +185,9 @@ final class Platform implements AutoCloseable {
 
   /** What the user in a Secret may do; nothing if it cannot log in. */
   Set<String> rights(Secret secret) throws AdminException {
-    var user = TenantSecret.text(secret, "username").orElseThrow();
+    var user = ClientSecret.text(secret, "username").orElseThrow();
     try (var session = admin.auth(auth.address())) {
-      session.logIn(user, TenantSecret.text(secret, "password").orElseThrow());
+      session.logIn(user, ClientSecret.text(secret, "password").orElseThrow());
     } catch (AdminException e) {
       if (e.isFinal()) {
         return Set.of();

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.ByteString;
 import dev.kelvin.operator.admin.AdminException;
+import dev.kelvin.operator.certificates.ClientSecret;
 import dev.kelvin.operator.certificates.OwnAuthority;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.proto.authpb.Permission;
@@ -84,7 +85,7 @@ class TenantRoundsTest {
     var secret = orders("limits: {bytes: 1.5Gi, keys: 1}");
     assertEquals(RIGHTS, platform.rights(secret));
     assertEquals(
-        Optional.of("http://demo-client.infra.svc:2379"), TenantSecret.text(secret, "endpoints"));
+        Optional.of("http://demo-client.infra.svc:2379"), ClientSecret.text(secret, "endpoints"));
     assertEquals(3L << 29, row().getMaxBytes());
     platform.round();
     assertTrue(platform.condition(ORDERS, "AtRisk").getMessage().contains("1 of 1 keys"));
@@ -164,7 +165,7 @@ class TenantRoundsTest {
   @Test
   void rightsThatWereAddedByHandAreRevoked() throws AdminException {
     var secret = orders("");
-    var account = TenantSecret.text(secret, "username").orElseThrow();
+    var account = ClientSecret.text(secret, "username").orElseThrow();
     var other = Permission.newBuilder().setKey(ByteString.copyFromUtf8("/bank/"));
     platform.root.call(
         stub -> stub.roleAdd(AuthRoleAddRequest.newBuilder().setName("bank").build()));
@@ -211,7 +212,7 @@ class TenantRoundsTest {
     platform.set(path, "/data/username", JsonNodeFactory.instance.textNode("cm9vdA=="));
     platform.round();
     var third = platform.secret(ORDERS).orElseThrow();
-    assertNotEquals(Optional.of("root"), TenantSecret.text(third, "username"));
+    assertNotEquals(Optional.of("root"), ClientSecret.text(third, "username"));
     assertEquals(Set.of(), platform.rights(second));
     assertEquals(RIGHTS, platform.rights(third));
   }

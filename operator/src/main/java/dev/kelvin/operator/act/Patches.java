@@ -1,4 +1,4 @@
-package dev.kelvin.operator.tenant;
+package dev.kelvin.operator.act;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -6,9 +6,11 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.NullMarked;
 
 /** Replaces whole fields of an object, which neither a merge patch nor an apply does for a map. */
-final class Patches {
+@NullMarked
+public final class Patches {
   private Patches() {}
 
   /**
@@ -16,7 +18,7 @@ final class Patches {
    *
    * @param fields values by their JSON pointers
    */
-  static void set(KubernetesClient client, HasMetadata read, Map<String, Object> fields) {
+  public static void set(KubernetesClient client, HasMetadata read, Map<String, Object> fields) {
     var all = new HashMap<>(fields);
     all.put("/metadata/resourceVersion", read.getMetadata().getResourceVersion());
     var operations =

@@ -1,37 +1,36 @@
-package dev.kelvin.operator.tenant;
+package dev.kelvin.operator.certificates;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kelvin.operator.certificates.CertificateFiles;
-import dev.kelvin.operator.certificates.OwnAuthority;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class TenantCertificateTest {
-  private static final String USER = new TenantName("n".repeat(63), "t".repeat(63)).account("p");
+class UserCertificateTest {
+  /** As long as that of a KvTenant can be. */
+  private static final String USER = "u".repeat(149);
 
   private final Instant now = Instant.now();
   private final CertificateFiles authority = OwnAuthority.create("old", now);
   private final CertificateFiles nodes = OwnAuthority.issue(authority, "node", List.of(), now);
   private final CertificateFiles present = OwnAuthority.issue(authority, USER, List.of(), now);
 
-  private CertificateFiles next(CertificateFiles ofNodes, CertificateFiles ca) throws Obstacle {
-    return TenantCertificate.of(Optional.of(present), USER, ofNodes, Optional.of(ca), now);
+  private CertificateFiles next(CertificateFiles ofNodes, CertificateFiles ca) {
+    return UserCertificate.of(Optional.of(present), USER, ofNodes, Optional.of(ca), now)
+        .orElseThrow();
   }
 
   @Test
-  void aTenantTrustsANewCaAtOnceAndGetsItsCertificateAfterTheNodes() throws Obstacle {
+  void aUserTrustsANewCaAtOnceAndGetsItsCertificateAfterTheNodes() {
     var other = OwnAuthority.create("new", now);
     assertEquals(present.data(), next(nodes, other).data());
-    assertThrows(
-        Obstacle.class,
-        () -> TenantCertificate.of(Optional.empty(), USER, nodes, Optional.of(other), now));
+    assertEquals(
+        Optional.empty(),
+        UserCertificate.of(Optional.empty(), USER, nodes, Optional.of(other), now));
 
     var both = authority.authorities().and(other.authorities());
     assertEquals(present.trusting(both).data(), next(nodes.trusting(both), other).data());
@@ -42,13 +41,14 @@ class TenantCertificateTest {
   }
 
   @Test
-  void aCertificateIsReplacedLongBeforeItExpiresAndForAnotherUser() throws Obstacle {
+  void aCertificateIsReplacedLongBeforeItExpiresAndForAnotherUser() {
     var old = OwnAuthority.issue(authority, USER, List.of(), now.minus(Duration.ofDays(250)));
     var ofOther = OwnAuthority.issue(authority, "other", List.of(), now);
     for (var files : List.of(old, ofOther)) {
       assertNotEquals(
           files.data(),
-          TenantCertificate.of(Optional.of(files), USER, nodes, Optional.of(authority), now)
+          UserCertificate.of(Optional.of(files), USER, nodes, Optional.of(authority), now)
+              .orElseThrow()
               .data());
     }
   }

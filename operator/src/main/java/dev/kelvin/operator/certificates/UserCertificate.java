@@ -1,28 +1,27 @@
-package dev.kelvin.operator.tenant;
+package dev.kelvin.operator.certificates;
 
-import dev.kelvin.operator.certificates.CertificateFiles;
-import dev.kelvin.operator.certificates.OwnAuthority;
-import dev.kelvin.operator.tenant.Obstacle.Reason;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
-/** Keeps the certificate of a tenant's user one that the nodes accept. */
-final class TenantCertificate {
-  private TenantCertificate() {}
+/** Keeps the certificate of a user one that the nodes accept. */
+@NullMarked
+final class UserCertificate {
+  private UserCertificate() {}
 
   /**
    * Returns the present certificate, or a new one if that is due. It comes with the CAs that the
    * nodes trust. It moves to a new CA only after the nodes have, because all of them trust it then.
+   * Empty if a new one is needed, and the nodes do not trust the CA yet.
    */
-  static CertificateFiles of(
+  static Optional<CertificateFiles> of(
       Optional<CertificateFiles> present,
       String user,
       CertificateFiles nodes,
       Optional<CertificateFiles> authority,
-      Instant now)
-      throws Obstacle {
+      Instant now) {
     var trusted = nodes.authorities();
     var issuer = authority.filter(ca -> trusted.digests().containsAll(ca.authorities().digests()));
     var accepted = present.filter(files -> names(files, user) && files.isFrom(trusted));
@@ -34,13 +33,10 @@ final class TenantCertificate {
               .filter(ca -> isOld(files, now) || (nodes.isFrom(ca) && !files.isFrom(ca)))
               .isPresent();
       if (!due) {
-        return files.trusting(trusted);
+        return Optional.of(files.trusting(trusted));
       }
     }
-    if (issuer.isEmpty()) {
-      throw new Obstacle(Reason.CertificatePending, "the nodes do not trust the cluster's CA yet");
-    }
-    return OwnAuthority.issue(issuer.get(), user, List.of(), now).trusting(trusted);
+    return issuer.map(ca -> OwnAuthority.issue(ca, user, List.of(), now).trusting(trusted));
   }
 
   private static boolean names(CertificateFiles files, String user) {
