@@ -5,6 +5,7 @@ import dev.kelvin.cli.FailedException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
@@ -54,6 +55,29 @@ record Cluster(Kubectl kubectl, Tree resource) {
 
   String namespace() {
     return resource.text("metadata.namespace");
+  }
+
+  /**
+   * The resource, with the access that the operator has on record, because the spec can lack
+   * fields. What is off on record stays as the spec has it.
+   */
+  Tree effective() {
+    var copy = new Tree(resource.json().deepCopy());
+    var recorded = Tree.parse(resource.text("status.access"));
+    for (var name : List.of("tls", "auth", "network")) {
+      var kept = recorded.field(name);
+      if (kept.is("enabled") || kept.has("from")) {
+        copy.at("spec").json().getAsJsonObject().add(name, kept.json());
+      }
+    }
+    return copy;
+  }
+
+  /** Returns {@code tls} or {@code auth} of the {@link #effective} spec, if it is on. */
+  Optional<Tree> enabled(String name) {
+    return Optional.of(effective().at("spec"))
+        .filter(spec -> spec.has(name) && !spec.text(name + ".enabled").equals("false"))
+        .map(spec -> spec.field(name));
   }
 
   /** The pods of the nodes. */

@@ -111,7 +111,7 @@ final class Completions {
       case "POD" -> kubectl.list("pods", "app.kubernetes.io/name=kelvin").stream().map(Tree::name);
       case "NAMESPACE" -> kubectl.list("namespaces", "").stream().map(Tree::name);
       case "CONTEXT" -> kubectl.run("config", "get-contexts", "--output=name").lines();
-      case "COMMAND..." -> Stream.of("--");
+      case "COMMAND...", "PROGRAM..." -> Stream.of("--");
       default -> pending == null ? Stream.empty() : pending.values().stream();
     };
   }

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** The main class of {@code kubectl kelvin}. It declares the commands. */
@@ -20,6 +21,8 @@ import org.jspecify.annotations.NullMarked;
 public final class Plugin {
   private static final String CTL_EXAMPLE =
       "The command goes after two dashes: kubectl kelvin ctl demo -- get --prefix /shop/";
+  private static final String EXEC_EXAMPLE =
+      "The program goes after two dashes: kubectl kelvin exec demo -- etcdctl get --prefix /shop/";
 
   private Plugin() {}
 
@@ -38,8 +41,13 @@ public final class Plugin {
     }
     // Variables such as KELVIN_PASSWORD can be meant for another cluster.
     int exit = Main.run(program(executable), words, Map.of());
-    if (exit == Exit.USAGE && List.of(words).contains("ctl") && !List.of(words).contains("--")) {
-      System.err.println(CTL_EXAMPLE);
+    if (exit == Exit.USAGE && !List.of(words).contains("--")) {
+      var examples = Map.of("ctl", CTL_EXAMPLE, "exec", EXEC_EXAMPLE);
+      Stream.of(words)
+          .filter(examples::containsKey)
+          .limit(1)
+          .map(examples::get)
+          .forEach(System.err::println);
     }
     Runtime.getRuntime().halt(exit);
   }
@@ -80,6 +88,13 @@ public final class Plugin {
                     bound.apply(CtlCommand::run),
                     "Runs a command of kelvin or etcdctl on a cluster.",
                     CTL_EXAMPLE)
+                .with(PodTunnel.LOGIN, PodTunnel.NO_LOGIN, PodTunnel.POD),
+            Command.of(
+                    "exec",
+                    "CLUSTER PROGRAM...",
+                    bound.apply((given, _, kubectl) -> ExecCommand.run(given, kubectl)),
+                    "Runs a program, with a forwarded port and credentials in its environment.",
+                    EXEC_EXAMPLE)
                 .with(PodTunnel.LOGIN, PodTunnel.NO_LOGIN, PodTunnel.POD),
             Command.of(
                     "backup",

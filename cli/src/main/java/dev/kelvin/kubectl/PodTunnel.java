@@ -32,7 +32,7 @@ final class PodTunnel implements Tunnel, AutoCloseable {
           "--login",
           "USER",
           "root",
-          "Logs in as this user of spec.auth, with the password in its Secret.");
+          "Logs in as app or a user of spec.auth, with the password in its Secret.");
   static final Option NO_LOGIN =
       Option.flag("--no-login", "Reads no password, and does not log in.");
   static final Option POD = Option.value("--pod", "POD", "Asks only this pod.");
@@ -125,12 +125,7 @@ final class PodTunnel implements Tunnel, AutoCloseable {
     if (pods.stream().noneMatch(Pod::hasTls)) {
       return Optional.empty();
     }
-    // With a certificate from the spec, the operator makes or renews none for clients.
-    var ofClients =
-        cluster.resource().has("spec.tls.secretName")
-            ? Optional.<Tree>empty()
-            : cluster.kubectl().find("secret", cluster.name() + "-client-tls");
-    var secret = ofClients.orElseGet(() -> secret(cluster.name() + "-node-tls"));
+    var secret = certificate();
     try {
       return Optional.of(
           ClientTls.of(
@@ -141,33 +136,38 @@ final class PodTunnel implements Tunnel, AutoCloseable {
     }
   }
 
+  /** The Secret with the certificate to show, and with the CAs. */
+  Tree certificate() {
+    // With a certificate from the spec, the operator makes or renews none for clients.
+    var ofClients =
+        cluster.effective().text("spec.tls.secretName").isEmpty()
+            ? cluster.kubectl().find("secret", cluster.name() + "-client-tls")
+            : Optional.<Tree>empty();
+    return ofClients.orElseGet(() -> secret(cluster.name() + "-node-tls"));
+  }
+
   @Override
   public Optional<Credentials> credentials() {
     if (given.flag(NO_LOGIN.name())
-        || !(cluster.resource().has("spec.auth") || given.has(LOGIN.name()))) {
+        || (cluster.enabled("auth").isEmpty() && !given.has(LOGIN.name()))) {
       return Optional.empty();
     }
-    var auth = cluster.resource().at("spec.auth");
+    var auth = cluster.effective().at("spec.auth");
     var name = given.text(LOGIN.name());
-    if (name.equals("root")) {
-      var secret =
-          auth.has("rootSecretName") ? auth.text("rootSecretName") : cluster.name() + "-root";
-      return Optional.of(new Credentials(name, value(secret(secret), "password")));
+    var declared =
+        auth.list("users").stream().filter(one -> one.text("name").equals(name)).findFirst();
+    if (declared.isEmpty() && !List.of("root", "app").contains(name)) {
+      throw new UsageException(
+          "--login: must be root, app or a user in spec.auth.users, got \"" + name + "\"");
     }
-    var user =
-        auth.list("users").stream()
-            .filter(one -> one.text("name").equals(name))
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    new UsageException(
-                        "--login: must be root or a user in spec.auth.users, got \""
-                            + name
-                            + "\""));
+    var named = declared.map(user -> user.at("passwordSecret")).filter(from -> from.has("name"));
+    var secret =
+        name.equals("root") && auth.has("rootSecretName")
+            ? auth.text("rootSecretName")
+            : named.map(from -> from.text("name")).orElse(cluster.name() + "-" + name);
     return Optional.of(
         new Credentials(
-            name,
-            value(secret(user.text("passwordSecret.name")), user.text("passwordSecret.key"))));
+            name, value(secret(secret), named.map(from -> from.text("key")).orElse("password"))));
   }
 
   /** Never fails with {@link Exit#NOT_FOUND}, which a script would take for a missing key. */
@@ -187,7 +187,7 @@ final class PodTunnel implements Tunnel, AutoCloseable {
     return new Pem(key + " of the Secret " + secret.name(), value(secret, key));
   }
 
-  private static String value(Tree secret, String key) {
+  static String value(Tree secret, String key) {
     var encoded = secret.at("data").field(key).text();
     if (encoded.isEmpty()) {
       throw new FailedException(

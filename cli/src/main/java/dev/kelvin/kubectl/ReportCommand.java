@@ -10,10 +10,12 @@ import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.Version;
 import dev.kelvin.error.FileErrors;
 import java.io.IOException;
+import java.nio.channels.Channels;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -83,7 +86,13 @@ final class ReportCommand {
                 : "kelvin-report-%s-%s.zip".formatted(cluster.name(), TIME.format(Instant.now())));
     List<String> missing;
     try (var zip =
-        new ZipOutputStream(Files.newOutputStream(file, StandardOpenOption.CREATE_NEW))) {
+        new ZipOutputStream(
+            Channels.newOutputStream(
+                Files.newByteChannel(
+                    file,
+                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                    PosixFilePermissions.asFileAttribute(
+                        PosixFilePermissions.fromString("rw-------")))))) {
       missing = new ReportCommand(cluster, zip).write();
     } catch (FileAlreadyExistsException e) {
       throw new FailedException(Exit.FAILURE, file + " exists; choose another --file");

@@ -65,7 +65,7 @@ final class RestoreManifest {
           Exit.FAILURE,
           source.name() + " has no spec.backup; give a manifest that has it with --filename");
     }
-    var spec = source.resource().at("spec").json().getAsJsonObject().deepCopy();
+    var spec = source.effective().at("spec").json().getAsJsonObject();
     spec.remove("recovery");
     spec.remove("paused");
     spec.remove("hibernate");
@@ -75,7 +75,7 @@ final class RestoreManifest {
     }
     if (!name.equals(source.name())) {
       new Placement(source, name).adapt(new Tree(spec).at("pod"));
-      var owned = ONLY_FOR_THE_ORIGINAL.stream().filter(source.resource()::has).toList();
+      var owned = ONLY_FOR_THE_ORIGINAL.stream().filter(source.effective()::has).toList();
       session.say(
           "%s does not take over from %s: %s"
               .formatted(name, source.name(), String.join(", ", owned)));

@@ -35,7 +35,7 @@ final class StatusCommand {
         .forEach(
             problem -> text.append("  %s: %s\n".formatted(problem.reason(), problem.message())));
     boolean stale = cluster.isStale();
-    text.append("\n").append(facts(cluster.resource(), stale));
+    text.append("\n").append(facts(cluster, stale));
     return cluster.is("Hibernated")
         ? text.toString()
         : text + "\n" + members(cluster.resource(), status, stale);
@@ -59,7 +59,8 @@ final class StatusCommand {
     };
   }
 
-  private static Table facts(Tree cluster, boolean stale) {
+  private static Table facts(Cluster read, boolean stale) {
+    var cluster = read.resource();
     var status = cluster.at("status");
     var storage = cluster.at("spec.storage");
     var table =
@@ -77,19 +78,23 @@ final class StatusCommand {
                     + (storage.has("ephemeral") ? ", ends with its pod" : ""))
             .row(
                 "TLS:",
-                cluster.has("spec.tls")
-                    ? (cluster.is("spec.tls.optional") ? "optional" : "required")
-                        + ", certificates valid until "
-                        + cell(status.text("certificatesExpireAt"))
-                    : "off")
+                read.enabled("tls")
+                    .map(
+                        tls ->
+                            (tls.is("optional") ? "optional" : "required")
+                                + ", certificates valid until "
+                                + cell(status.text("certificatesExpireAt")))
+                    .orElse("off"))
             .row(
                 "Users:",
-                cluster.has("spec.auth")
-                    ? Stream.concat(
-                            Stream.of("root"),
-                            cluster.list("spec.auth.users").stream().map(user -> user.text("name")))
-                        .collect(Collectors.joining(", "))
-                    : "none in the spec");
+                read.enabled("auth")
+                    .map(
+                        _ ->
+                            status.list("auth.users").stream()
+                                .map(Tree::text)
+                                .filter(user -> !user.equals("kelvin-operator"))
+                                .collect(Collectors.joining(", ")))
+                    .orElse("none in the spec"));
     if (status.text("security").equals("Open")) {
       table.row("Security:", "open: everybody who can connect may read and write");
     }

@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -258,6 +259,47 @@ class PluginTest {
   }
 
   @Test
+  void aRestoredCopyIsAsClosedAsItsSourceAndNeverOpenByOmission() throws IOException {
+    var kept =
+        "{tls: {enabled: true, clientCertificates: Required, secretName: own}, auth: {enabled: false}, network: {from: [{}]}}";
+    answer(DEMO, cluster("demo", BACKUP, READY + ", access: '%s'".formatted(kept)));
+    run(0, "restore copy --from demo --dry-run");
+    var spec = Tree.parse(out).at("spec");
+    assertEquals(Tree.parse("{enabled: true, clientCertificates: Required}"), spec.at("tls"));
+    assertTrue(spec.has("network.from"));
+    assertFalse(spec.has("auth"));
+  }
+
+  @Test
+  void aProgramGetsPortAndCredentialsAndLeavesNoFile() throws IOException {
+    answer(
+        DEMO, cluster("demo", BACKUP, "access: '{tls: {enabled: true}, auth: {enabled: true}}'"));
+    answer(
+        "get pods",
+        "{items: [{metadata: {name: demo-0, annotations: {'kelvin.dev/tls': REQUIRED}}, status: {containerStatuses: [{name: kelvin, state: {running: {}}}]}}]}");
+    answer("port-forward demo-0 :2379", "Forwarding from 127.0.0.1:1 -> 2379\n");
+    answer(
+        "get secret demo-client-tls", "{data: {ca.crt: 'Y2E=', tls.crt: 'Y3J0', tls.key: 'a2V5'}}");
+    answer("get secret demo-app", "{data: {password: 'cGVu'}}");
+    answer(
+        "program",
+        """
+        cd "${0%/*}"
+        echo "$ETCDCTL_ENDPOINTS $ETCDCTL_USER $KELVIN_PASSWORD $(cat "$ETCDCTL_CACERT" "$KELVIN_KEY")" > seen
+        ls -ld "${KELVIN_KEY%/*}" > directory
+        exit 7
+        """);
+
+    run(7, "exec demo --login app -- sh " + dir.resolve("program"));
+    assertEquals("https://127.0.0.1:1 app pen cakey\n", read("seen"));
+    assertTrue(read("directory").startsWith("drwx------"), read("directory"));
+    assertFalse(Files.exists(Path.of(read("directory").strip().replaceFirst(".*? /", "/"))));
+
+    run(1, "exec demo --login app -- no-such-program");
+    assertHas(err, "no-such-program");
+  }
+
+  @Test
   void theRulesOfACopyPlaceTheCopy() throws IOException {
     var rules =
         """
@@ -374,6 +416,7 @@ class PluginTest {
         "Forbidden",
         "pod is not running");
     assertFalse(read("calls").matches("(?s).*(get secret|=side).*"));
+    assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
     run(1, "report demo -f " + file);
     assertHas(err, "exists");
   }
