@@ -33,7 +33,7 @@ class AuthIT {
       var took = Stopwatch.start();
       CLUSTER.patch(
           """
-          {"auth": {
+          {"auth": {"enabled": true,
             "roles": [
               {"name": "shop", "permissions": [{"access": "read", "prefix": "/shop/"}]}],
             "users": [
@@ -66,6 +66,11 @@ class AuthIT {
       var root = CLUSTER.rootPassword();
       etcdctl.run("--user root:%s put /bank/price 8".formatted(root));
       CLUSTER.patch("{\"auth\": null}");
+      CLUSTER.awaitSettled(1);
+      refused(etcdctl, "get /shop/price", "etcdserver: user name is empty");
+      etcdctl.run("--user reader:second get /shop/price");
+
+      CLUSTER.patch("{\"auth\": {\"enabled\": false}}");
       CLUSTER.awaitSettled(1);
       assertEquals("/bank/price\n8\n", etcdctl.run("get /bank/price"));
       assertTrue(etcdctl.run("user list").contains("reader"), "users stay");

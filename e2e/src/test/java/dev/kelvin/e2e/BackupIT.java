@@ -22,7 +22,7 @@ class BackupIT {
   @RegisterExtension static final Scenario OUTSIDE = new Scenario(Kubernetes::get, "-outside");
 
   private static final Cluster DEMO = new Cluster(SCENARIO, "demo");
-  private static final String APP = "app:secret";
+  private static final String APP = "shop:secret";
   private static final String TRUSTED = "get secret demo-client-tls -o jsonpath='{.data.ca\\.crt}'";
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 
@@ -39,20 +39,20 @@ class BackupIT {
         "{url: 's3://backups/demo', endpoint: 'http://%s:7070', region: us-east-1, secretName: bucket}"
             .formatted(server.address());
     var spec =
-        "{replicas: %d, tls: {}, auth: {}, resources: {requests: {cpu: 100m}}, backup: {target: %s, schedule: '0 3 * * *', timeZone: Europe/Berlin, retention: 30d}}";
+        "{replicas: %d, resources: {requests: {cpu: 100m}}, backup: {target: %s, schedule: '0 3 * * *', timeZone: Europe/Berlin, retention: 30d}}";
     credentials(SCENARIO, "wrong");
     credentials(OUTSIDE, "right-secret");
     // A cluster that is created with spec.backup would wait for its destination.
-    DEMO.apply("{replicas: 3, tls: {}, auth: {}, resources: {requests: {cpu: 100m}}}");
+    DEMO.applyWithDefaults("{replicas: 3, resources: {requests: {cpu: 100m}}}");
     DEMO.awaitSettled(3);
-    DEMO.apply(spec.formatted(3, target));
+    DEMO.applyWithDefaults(spec.formatted(3, target));
     server.start("--access test --secret right-secret --port :7070 --quiet posix /data", "bucket");
     mistakesAreNamed();
 
     assertEquals("TLS+Auth", DEMO.field("security"));
     var root = "root:" + DEMO.rootPassword();
     run(root, "user add " + APP);
-    run(root, "user grant-role app root");
+    run(root, "user grant-role shop root");
     run(APP, "put price 10");
     aSnapshotIsTakenOnRequest();
     run(APP, "put price 20");
@@ -72,13 +72,13 @@ class BackupIT {
     var authority = dir.resolve("demo-ca.yaml");
     SCENARIO.kubectl("get secret demo-ca-tls -o yaml > " + authority);
     long lastWriteSeconds = deleteNamespaceUnderLoad();
-    past.apply(
+    past.applyWithDefaults(
         "{replicas: 1, storage: {ephemeral: Disk}, resources: {requests: {cpu: 100m}}, bootstrap: {fromBackup: {target: %s, at: '%s'}}}"
             .formatted(target, moment));
 
     credentials(SCENARIO, "wrong");
     SCENARIO.kubectl("create -f " + authority);
-    DEMO.apply(spec.formatted(1, target));
+    DEMO.applyWithDefaults(spec.formatted(1, target));
     DEMO.awaitSaid("Stalled", "RestoreFails", "WrongCredentials");
     credentials(SCENARIO, "right-secret");
     DEMO.awaitSettled(1);
@@ -103,7 +103,11 @@ class BackupIT {
     empty.awaitSettled(1);
     empty.apply(small.formatted(", backup: {target: %s, testSchedule: never}".formatted(target)));
     past.awaitSettled(1);
-    assertEquals("20", past.kelvin(APP, "get price --print-value-only").output().strip());
+    assertEquals(
+        "20",
+        past.kelvin("app:" + past.password("app"), "get price --print-value-only")
+            .output()
+            .strip());
     empty.awaitSaid("AtRisk", "EarlierBackups", "timeline " + lost);
     Await.until(
         "an event tells of them",

@@ -105,13 +105,14 @@ abstract class ChartsChecks {
   }
 
   @Test
-  void tlsAndUsersAreSwitchedAsInOtherCharts() {
+  void theChartSaysOfTlsAndUsersOnlyWhatItsValuesSay() {
     var template =
-        "helm template x charts/kelvin-cluster --kube-version 1.34.0 --set tls.enabled=%1$s,auth.enabled=%1$s";
-    var on = shell.run(template.formatted(true));
-    assertTrue(on.contains("tls: {}") && on.contains("auth: {}"), on);
-    var off = shell.run(template.formatted(false));
-    assertFalse(off.contains("tls:") || off.contains("auth:"), off);
+        "helm template x charts/kelvin-cluster --kube-version 1.34.0 --set tls.enabled=false,auth.enabled=false";
+    var off = shell.run(template);
+    assertTrue(
+        off.contains("tls:\n    enabled: false") && off.contains("auth:\n    enabled: false"), off);
+    var unsaid = shell.run("helm template x charts/kelvin-cluster --kube-version 1.34.0");
+    assertFalse(unsaid.contains("tls:") || unsaid.contains("auth:"), unsaid);
   }
 
   @Test
@@ -137,7 +138,7 @@ abstract class ChartsChecks {
   private void theClusterOutlivesTheOperatorsChartAndItsUpgrade() {
     var cluster = new Cluster(SCENARIO, "demo");
     var pod = cluster.awaitReadyPod("demo-0");
-    var checker = Checker.start(SCENARIO, "demo");
+    var checker = Checker.startWithCertificate(SCENARIO, "demo");
 
     shell.run("helm uninstall kelvin-operator --namespace kelvin-system --wait");
     assertEquals(pod, cluster.readyPod("demo-0"));

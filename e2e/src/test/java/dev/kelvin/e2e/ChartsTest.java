@@ -137,9 +137,7 @@ class ChartsTest {
     var job = properties.putObject("waitJob").put("type", "object");
     job.put("additionalProperties", false);
     job.putObject("properties").putObject("enabled").put("type", "boolean");
-    for (var guard : List.of("tls", "auth")) {
-      properties.withObject("/" + guard + "/properties/enabled").put("type", "boolean");
-    }
+
     // Of a parent chart: its condition, and its values for all.
     properties.putObject("enabled").put("type", "boolean");
     properties.putObject("global").put("type", "object");

@@ -48,20 +48,35 @@ final class Checker {
    * checker}, with the label {@code app: checker}.
    */
   static Checker start(Scenario scenario, String cluster) {
-    return start(scenario, cluster, "");
+    return start(scenario, cluster, "client-tls", "");
   }
 
   /** The same with TLS, and with the certificate that the operator leaves for applications. */
   static Checker startWithTls(Scenario scenario, String cluster) {
-    return start(scenario, cluster, TLS);
+    return start(scenario, cluster, "client-tls", TLS);
   }
 
   /** The same, logged in as {@code NAME:PASSWORD}. */
   static Checker startWithTls(Scenario scenario, String cluster, String user) {
-    return start(scenario, cluster, TLS + ", --user, \"" + user + '"');
+    return start(scenario, cluster, "client-tls", TLS + login(user));
   }
 
-  private static Checker start(Scenario scenario, String cluster, String options) {
+  /** The same with the certificate of the user app, and without a password. */
+  static Checker startWithCertificate(Scenario scenario, String cluster) {
+    return start(scenario, cluster, "app", TLS);
+  }
+
+  /** The same with the password of the user app, and without a certificate. */
+  static Checker startWithPassword(Scenario scenario, String cluster) {
+    var user = "app:" + new Cluster(scenario, cluster).password("app");
+    return start(scenario, cluster, "app", ", --cacert, /tls/ca.crt" + login(user));
+  }
+
+  private static String login(String user) {
+    return ", --user, \"" + user + '"';
+  }
+
+  private static Checker start(Scenario scenario, String cluster, String secret, String options) {
     // The one before, which may also be of a scenario that failed.
     scenario.kubectl("delete pod checker --ignore-not-found");
     scenario.kubectl(
@@ -88,7 +103,7 @@ final class Checker {
               readOnlyRootFilesystem: true
               capabilities: {drop: [ALL]}
             volumeMounts: [{name: tls, mountPath: /tls}]
-          volumes: [{name: tls, secret: {secretName: %s-client-tls, optional: true}}]
+          volumes: [{name: tls, secret: {secretName: %s, optional: true}}]
         END
         """
             .formatted(
@@ -97,7 +112,7 @@ final class Checker {
                 REQUESTS_PER_SECOND,
                 TIMEOUT_SECONDS,
                 options,
-                cluster));
+                cluster + "-" + secret));
     var checker = new Checker(scenario);
     Await.until(
         "the checker checks",

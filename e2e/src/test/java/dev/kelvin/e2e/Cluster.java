@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A KvCluster as its status tells of it. */
 final class Cluster {
@@ -43,11 +44,21 @@ final class Cluster {
     this.client = scenario.kubernetes().client();
   }
 
+  /** As {@link #applyWithDefaults}, but TLS and authentication are off unless the spec has them. */
+  void apply(String spec) {
+    var off =
+        Stream.of("tls", "auth")
+            .filter(field -> !spec.contains(field + ":"))
+            .map(field -> field + ": {enabled: false}, ")
+            .collect(Collectors.joining());
+    applyWithDefaults(spec.replaceFirst("^\\{", "{" + off));
+  }
+
   /**
    * Creates or changes it. Unless the spec has {@code pod}, a pod that stops goes on answering for
    * 2 s instead of 5 s.
    */
-  void apply(String spec) {
+  void applyWithDefaults(String spec) {
     var pod = spec.contains("pod:") ? "" : "pod: {terminationGracePeriodSeconds: 10}, ";
     scenario.kubectl(
         """
@@ -117,9 +128,13 @@ final class Cluster {
   }
 
   String rootPassword() {
+    return password("root");
+  }
+
+  String password(String user) {
     return scenario.kubectl(
-        "get secret %s-root --output go-template='{{.data.password | base64decode}}'"
-            .formatted(name));
+        "get secret %s-%s --output go-template='{{.data.password | base64decode}}'"
+            .formatted(name, user));
   }
 
   /** A field of its status as text, such as {@code migration.phase}; empty if it is not there. */

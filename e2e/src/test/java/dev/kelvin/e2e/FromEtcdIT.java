@@ -25,7 +25,7 @@ class FromEtcdIT {
   private static final String APP = "app:secret";
   private static final String PATIENTLY = "--dial-timeout 30s --command-timeout 30s ";
   private static final String LOGIN = PATIENTLY + "--user ";
-  private static final String SMALL = "replicas: 1, auth: {}, resources: {requests: {cpu: 100m}}";
+  private static final String SMALL = "replicas: 1, resources: {requests: {cpu: 100m}}";
 
   @TempDir static Path dir;
   private static Etcdctl etcd;
@@ -36,12 +36,12 @@ class FromEtcdIT {
     var server = new ServerPod(SCENARIO, "etcd", 2479);
     // etcd borrows the certificates of this cluster, so they have another CA than those of the live
     // one.
-    COPY.apply(
+    COPY.applyWithDefaults(
         "{%s, clusterFormat: 1, tls: {extraNames: [%s]}, bootstrap: {fromSnapshot: {claimName: etcd, path: etcd.db}}}"
             .formatted(SMALL, server.address()));
     var url = "https://%s:2479".formatted(server.address());
-    LIVE.apply(
-        "{%s, tls: {}, bootstrap: {fromEtcd: {endpoints: ['%s'], tlsSecretName: copy-client-tls, userSecretName: etcd}}}"
+    LIVE.applyWithDefaults(
+        "{%s, bootstrap: {fromEtcd: {endpoints: ['%s'], tlsSecretName: copy-client-tls, userSecretName: etcd}}}"
             .formatted(SMALL, url));
     server.start(
         "--data-dir /tmp/etcd --listen-client-urls http://127.0.0.1:2379,https://0.0.0.0:2479 --client-cert-auth"
@@ -76,6 +76,7 @@ class FromEtcdIT {
   void aSnapshotOfEtcdFoundsAClusterWhoseFormatIsSwitchedLater() {
     COPY.awaitSettled(1);
     assertSays("first", COPY.kelvin(APP, "get app/k --rev 2"));
+    assertTrue(COPY.status().condition("AtRisk").message().contains("another user app"));
     assertEquals("1", COPY.field("clusterFormat"));
 
     var pods = COPY.pods();

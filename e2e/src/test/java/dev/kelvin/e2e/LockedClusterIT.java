@@ -54,15 +54,14 @@ class LockedClusterIT {
   @Test
   void theExampleForProductionStartsEmptyAndKeepsItsCaAndDataWhenItIsAppliedAgain() {
     var cluster = new Cluster(SCENARIO, "production");
-    SCENARIO.kubectl("create secret generic shop-password --from-literal password=x");
     SCENARIO.claim("backups");
     var apply =
-        "apply -f <(sed 's/replicas: 3/replicas: 1/; s/target: .*/target: {claimName: backups}/' deploy/production.yaml)";
+        "apply -f <(sed 's/replicas: 3/replicas: 1\\n  tls: {clientCertificates: None}/; s/target: .*/target: {claimName: backups}/' deploy/production.yaml)";
     SCENARIO.kubectl(apply);
     cluster.awaitSettled(1);
     assertTrue(cluster.events("Founded").getFirst().contains("the target has no backup"));
     var client = "exec production-0 -- env -u KELVIN_CERT -u KELVIN_KEY kelvin ";
-    SCENARIO.kubectl(client + "put /shop/k v --user shop:x");
+    SCENARIO.kubectl(client + "put /shop/k v --user shop:" + cluster.password("shop"));
     assertRefused(client + "get /shop/k", "user name is empty");
     var metricsPort = "exec production-0 -- wget -q -O - http://127.0.0.1:2382";
     assertTrue(SCENARIO.kubectl(metricsPort + "/metrics").contains("etcd_server_has_leader 1"));

@@ -94,7 +94,7 @@ class ManyClustersIT {
         apiVersion: kelvin.dev/v1alpha1
         kind: KvCluster
         metadata: {name: %s}
-        spec: {replicas: %d, storage: {size: 1Gi}}
+        spec: {replicas: %d, storage: {size: 1Gi}, tls: {enabled: false}, auth: {enabled: false}}
         """
         .formatted(name, members);
   }

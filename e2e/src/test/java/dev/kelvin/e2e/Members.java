@@ -59,6 +59,7 @@ final class Members implements AutoCloseable {
           var node =
               new GenericContainer<>(DockerImageName.parse(Kubernetes.image("node")))
                   .withNetwork(network)
+                  .withEnv("OPTIONAL_KELVIN_OPEN", "true")
                   .withExposedPorts(CLIENT_PORT, 2381)
                   .withCommand(
                       "server",

@@ -60,6 +60,7 @@ class PluginIT {
     run("ctl demo -- del /shop/price --timeout 1m");
 
     var restore = CompletableFuture.runAsync(() -> run("restore copy --from demo --backup before"));
+    aProgramHasItsCredentials();
     theReportHasNoSecret();
     theConsoleOpensAndOutlastsARestart();
     restore.join();
@@ -77,13 +78,12 @@ class PluginIT {
 
   private static void createCluster() {
     Kubernetes.get().withOperator();
-    SCENARIO.secret("shop", "{password: shop-secret}");
     SCENARIO.claim("backups");
-    DEMO.apply(
+    DEMO.applyWithDefaults(
         """
-        {replicas: 1, tls: {}, backup: {target: {claimName: backups}, testSchedule: never},
+        {replicas: 1, backup: {target: {claimName: backups}, testSchedule: never},
           auth: {roles: [{name: shop, permissions: [{access: readwrite, prefix: /shop/}]}],
-            users: [{name: shop, roles: [shop], passwordSecret: {name: shop}}]},
+            users: [{name: shop, roles: [shop]}]},
           resources: {requests: {cpu: 100m}},
           pod: {terminationGracePeriodSeconds: 10, env: [{name: LICENCE, value: env-secret}],
             affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{
@@ -91,6 +91,23 @@ class PluginIT {
               labelSelector: {matchLabels: {app.kubernetes.io/name: kelvin, app.kubernetes.io/instance: demo}}}]}}}}
         """);
     DEMO.awaitSettled(1);
+  }
+
+  private void aProgramHasItsCredentials() {
+    assertEquals(
+        "OK\n", run("exec demo --login app -- etcdctl --dial-timeout 30s put greeting hello"));
+    var curl =
+        "curl --silent --cacert $KELVIN_CACERT --user $KELVIN_USER:$KELVIN_PASSWORD $KELVIN_ENDPOINTS/v1/kv/greeting";
+    assertEquals("hello", run("exec demo -- sh -c '%s'".formatted(curl)));
+
+    var key = dir.resolve("key");
+    SHELL.attempt(
+        plugin("exec demo -- sh -c 'echo $KELVIN_KEY > %s; kill -9 $PPID'".formatted(key)));
+    Await.until(
+        "a plugin that was killed leaves no file",
+        PATIENCE,
+        () -> SHELL.attempt("grep -q tls.key %1$s && test ! -e $(cat %1$s)".formatted(key)).exit(),
+        exit -> exit == 0);
   }
 
   private void theReportHasNoSecret() throws IOException {
@@ -111,7 +128,8 @@ class PluginIT {
       assertTrue(all.toString().contains(part), part);
     }
     for (var secret :
-        List.of(DEMO.rootPassword(), "shop-secret", "env-secret", "ten-euros", "PRIVATE KEY")) {
+        List.of(
+            DEMO.rootPassword(), DEMO.password("shop"), "env-secret", "ten-euros", "PRIVATE KEY")) {
       assertFalse(all.toString().contains(secret), secret);
     }
   }

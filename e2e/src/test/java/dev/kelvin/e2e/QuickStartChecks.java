@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +49,7 @@ abstract class QuickStartChecks {
     shell.run("kubectl config set-context --current --namespace " + SCENARIO.namespace());
     var forwards = new ArrayList<Shell.Background>();
     var output = "";
+    var prelude = "";
     long applied = 0;
     try {
       for (var command : commands()) {
@@ -57,20 +59,27 @@ abstract class QuickStartChecks {
           awaitPort(command);
           continue;
         }
+        if (command.matches("[a-z]+=.*")) {
+          prelude += command + "\n";
+          continue;
+        }
         if (command.startsWith("kubectl apply")) {
           applied = System.nanoTime();
         }
-        output = shell.run(command + values(command));
+        output = shell.run(prelude + command + values(command));
         if (command.startsWith("kubectl wait")) {
           System.out.printf("Available %.1f s after kubectl apply%n", seconds(applied));
         }
       }
+      var anonymous = shell.attempt(commands().getLast().replaceFirst(" --user \\S+", ""));
+      assertTrue(anonymous.output().contains("user name is empty"), anonymous.output());
     } finally {
       forwards.forEach(Shell.Background::close);
+      Files.deleteIfExists(Project.ROOT.resolve("demo-ca.crt"));
     }
     assertFalse(forwards.isEmpty());
     assertEquals("greeting\nhello\n", output);
-    var checker = Checker.start(SCENARIO, "demo");
+    var checker = Checker.startWithCertificate(SCENARIO, "demo");
     new Cluster(SCENARIO, "demo").awaitSettled(3);
     System.out.printf(
         "three members, healthy and ready, %.1f s after kubectl apply%n", seconds(applied));

@@ -44,7 +44,7 @@ final class TenantChecks {
             "scratch",
             "prefix: /app/scratch/, whenDeleted: Delete, limits: {bytes: 0.5GiB, writeBytesPerSecond: 1000000}"));
     awaitReason("orders", "AsSpecified");
-    startPod();
+    var pod = new ClientPod(application, "orders-tenant");
     cluster.awaitSettled(1);
     awaitReason("greedy", "PrefixNotAllowed");
     awaitReason("nested", "PrefixTaken");
@@ -54,7 +54,7 @@ final class TenantChecks {
         application.kubectl("get secrets -o name"));
 
     aDeletedSecretIsReplacedAtOnce();
-    aPodWorksWithTheSecretAlone();
+    aPodWorksWithTheSecretAlone(pod);
     assertEquals(0, cluster.kelvin(root, "put /app/scratch/1 v").exit());
     application.kubectl("delete kvtenant greedy nested scratch --timeout=3m");
     application.kubectl("wait kvtenant/orders --for=condition=AtRisk --timeout=3m");
@@ -62,9 +62,9 @@ final class TenantChecks {
     System.out.println(application.kubectl("get kvtenants"));
 
     application.kubectl("delete kvtenant orders --cascade=orphan --timeout=3m");
-    assertRefused(inPod("kelvin get ${PREFIX}1"), "authentication failed");
+    assertRefused(pod.attempt("kelvin get ${PREFIX}1"), "authentication failed");
     assertRefused(
-        inPod("env -u KELVIN_USER -u KELVIN_PASSWORD kelvin get ${PREFIX}1"), "permission denied");
+        pod.attempt(ClientPod.NO_PASSWORD + "kelvin get ${PREFIX}1"), "permission denied");
     assertEquals(
         "/app/orders/1\nv\n/app/orders/2\nv\n",
         cluster.kelvin(root, "get /app/ --prefix").output());
@@ -78,7 +78,9 @@ final class TenantChecks {
         application.attempt(manifest("small", "prefix: /app/s/, limits: {bytes: 500m}")),
         "must be a size such as 8Gi");
     assertRefused(
-        owner.attempt("patch kv/%s --type merge -p '{\"spec\": {\"auth\": null}}'".formatted(name)),
+        owner.attempt(
+            "patch kv/%s --type merge -p '{\"spec\": {\"auth\": {\"enabled\": false}}}'"
+                .formatted(name)),
         "tenantNamespaces needs auth");
   }
 
@@ -90,52 +92,13 @@ final class TenantChecks {
     }
   }
 
-  private void aPodWorksWithTheSecretAlone() {
-    application.kubectl("wait pod/client --for=condition=Ready --timeout=3m");
-    assertEquals("OK\n", inPod("kelvin put ${PREFIX}1 v").output());
+  private void aPodWorksWithTheSecretAlone(ClientPod pod) {
+    pod.awaitReady();
+    assertEquals("OK\n", pod.attempt("kelvin put ${PREFIX}1 v").output());
     // An API server has no password, so its certificate has to name the user.
-    assertEquals(
-        "OK\n", inPod("env -u KELVIN_USER -u KELVIN_PASSWORD kelvin put ${PREFIX}2 v").output());
-    assertRefused(inPod("kelvin put ${PREFIX}3 v"), "tenant");
-    assertRefused(inPod("kelvin get /shop/k"), "permission denied");
-  }
-
-  /** Runs a command with the absolute form of the name in the Secret. */
-  private Shell.Said inPod(String command) {
-    return application.attempt(
-        "exec client -- sh -c '%s --timeout 30s --endpoints ${KELVIN_ENDPOINTS%%:*}.cluster.local.:${KELVIN_ENDPOINTS##*:}'"
-            .formatted(command));
-  }
-
-  private void startPod() {
-    application.kubectl(
-        """
-        apply -f - <<'END'
-        apiVersion: v1
-        kind: Pod
-        metadata: {name: client}
-        spec:
-          automountServiceAccountToken: false
-          terminationGracePeriodSeconds: 1
-          securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
-          containers:
-          - name: client
-            image: %s
-            command: [tail, -f, /dev/null]
-            securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
-            env:
-            - {name: KELVIN_ENDPOINTS, valueFrom: {secretKeyRef: {name: orders-tenant, key: endpoints}}}
-            - {name: KELVIN_USER, valueFrom: {secretKeyRef: {name: orders-tenant, key: username}}}
-            - {name: KELVIN_PASSWORD, valueFrom: {secretKeyRef: {name: orders-tenant, key: password}}}
-            - {name: PREFIX, valueFrom: {secretKeyRef: {name: orders-tenant, key: prefix}}}
-            - {name: KELVIN_CACERT, value: /tenant/ca.crt}
-            - {name: KELVIN_CERT, value: /tenant/tls.crt}
-            - {name: KELVIN_KEY, value: /tenant/tls.key}
-            volumeMounts: [{name: tenant, mountPath: /tenant}]
-          volumes: [{name: tenant, secret: {secretName: orders-tenant}}]
-        END
-        """
-            .formatted(Kubernetes.image("node")));
+    assertEquals("OK\n", pod.attempt(ClientPod.NO_PASSWORD + "kelvin put ${PREFIX}2 v").output());
+    assertRefused(pod.attempt("kelvin put ${PREFIX}3 v"), "tenant");
+    assertRefused(pod.attempt("kelvin get /shop/k"), "permission denied");
   }
 
   private String manifest(String tenant, String spec) {

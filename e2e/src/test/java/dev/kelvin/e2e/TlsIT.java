@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A running cluster gets TLS, another CA and other certificates, and gives TLS up again. */
+/** An open cluster is closed as its status advises, gets another CA on the way, and is opened. */
 @Order(4)
 class TlsIT {
   @RegisterExtension static final Scenario SCENARIO = new Scenario();
@@ -24,10 +24,12 @@ class TlsIT {
     // A short time to stop, because each pod is replaced four times.
     CLUSTER.apply("{replicas: 3, storage: {size: 1Gi}}");
     CLUSTER.awaitSettled(3);
+    CLUSTER.patch("{\"tls\": null, \"auth\": null}");
+    CLUSTER.awaitSaid("AtRisk", "OpenByOmission", "spec.tls.optional to true");
   }
 
-  private static void change(String tls) {
-    CLUSTER.patch("{\"tls\": %s}".formatted(tls));
+  private static void change(String spec) {
+    CLUSTER.patch(spec);
     CLUSTER.awaitSettled(3);
   }
 
@@ -42,7 +44,7 @@ class TlsIT {
   void noRequestFails() {
     var plain = Checker.start(SCENARIO, "demo");
     var took = Stopwatch.start();
-    change("{\"optional\": true}");
+    change("{\"tls\": {\"enabled\": true, \"optional\": true}}");
     assertEquals("Open", CLUSTER.field("security"));
     System.out.printf("TLS beside none: %s; %s%n", took, plain.finish());
 
@@ -50,9 +52,9 @@ class TlsIT {
     Await.until(
         "applications trust both CAs",
         PATIENCE,
-        () -> file("demo-client-tls", "ca.crt"),
+        () -> file("demo-app", "ca.crt"),
         text -> text.split("BEGIN").length == 3);
-    var secured = Checker.startWithTls(SCENARIO, "demo");
+    var secured = Checker.startWithPassword(SCENARIO, "demo");
     var old = file("demo-node-tls", "tls.crt");
     SCENARIO.kubectl("delete secret demo-client-tls");
     Await.until(
@@ -61,21 +63,23 @@ class TlsIT {
         () -> file("demo-node-tls", "tls.crt"),
         text -> !text.equals(old));
     took = Stopwatch.start();
-    change("{\"optional\": false}");
-    System.out.printf("another CA, then TLS alone: %s; %s%n", took, secured.finish());
+    change("{\"tls\": {\"optional\": false}, \"auth\": {\"enabled\": true}}");
+    System.out.printf("another CA, then TLS and users: %s; %s%n", took, secured.finish());
 
     // The command line in a pod has the certificate of its node.
-    assertEquals("OK\n", SCENARIO.kubectl("exec demo-0 -- kelvin put greeting hello"));
+    assertEquals(
+        "OK\n", CLUSTER.kelvin("app:" + CLUSTER.password("app"), "put greeting hello").output());
     var refused =
         SCENARIO.attempt(
             "exec demo-0 -- kelvin get greeting --endpoints http://127.0.0.1:2379 --timeout 1s");
     assertNotEquals(0, refused.exit(), refused.output());
     var metrics = SCENARIO.kubectl("exec demo-0 -- wget -q -O - http://127.0.0.1:2381/metrics");
     assertTrue(metrics.contains("kelvin_certificate_expiration_timestamp_seconds"), metrics);
-    assertEquals("TLS", CLUSTER.field("security"));
+    assertEquals("TLS+Auth", CLUSTER.field("security"));
+    assertEquals("NoRisk", CLUSTER.status().condition("AtRisk").reason());
     assertTrue(SCENARIO.kubectl("get kv demo -o wide").contains("CERTIFICATES-EXPIRE"));
 
-    change("null");
+    change("{\"tls\": {\"enabled\": false}, \"auth\": {\"enabled\": false}}");
     assertEquals("greeting\nhello\n", SCENARIO.kubectl("exec demo-0 -- kelvin get greeting"));
   }
 }

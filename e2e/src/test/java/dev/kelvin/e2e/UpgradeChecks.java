@@ -17,6 +17,12 @@ abstract class UpgradeChecks {
   /** What that release calls itself. */
   private static final String RELEASE_TAG = "0.5.0-SNAPSHOT";
 
+  /** Without its Job, Helm does not wait for one cluster after the other. */
+  private static final String COMMON =
+      "waitJob.enabled=false,storage.size=1Gi,pod.terminationGracePeriodSeconds=10";
+
+  private static final String BACKUP = "backup.target.claimName=backups,backup.testSchedule=never";
+
   private final Shell shell = Kubernetes.get().shell();
   private final Cluster demo = new Cluster(SCENARIO, "demo");
 
@@ -25,11 +31,10 @@ abstract class UpgradeChecks {
   @Test
   void aClusterGetsTheNewImageUnderLoadUnlessItNamesAVersion() {
     assumeFalse(Kubernetes.given(), "copies the images of the last release into K3s");
-    installRelease();
+    var released = installRelease() + "/charts/kelvin-cluster";
     SCENARIO.claim("backups");
-    demo.apply(
-        "{replicas: 3, tls: {}, auth: {}, storage: {size: 1Gi}, backup: {target: {claimName: backups}, testSchedule: never}}");
-    pinned.apply("{replicas: 1, storage: {size: 1Gi}, version: %s}".formatted(RELEASE_TAG));
+    helm("demo", released, BACKUP + ",tls.enabled=true,auth.enabled=true");
+    helm("pinned", released, "replicas=1,version=" + RELEASE_TAG);
 
     demo.awaitSettled(3);
     pinned.awaitSettled(1);
@@ -44,6 +49,7 @@ abstract class UpgradeChecks {
 
     demo.awaitField("version", Project.version());
     demo.awaitSettled(3);
+    forgottenValuesOpenNothing();
     System.out.println("upgraded from the last release: " + checker.finish());
     demo.pods().forEach((name, uid) -> assertNotEquals(pods.get(name), uid, name));
     assertEquals(before.members(), demo.status().members());
@@ -51,6 +57,7 @@ abstract class UpgradeChecks {
     pinned.awaitSettled(1);
     assertEquals(pinnedPods, pinned.pods());
     assertEquals(RELEASE_TAG, pinned.field("version"));
+    anOpenClusterStaysOpenAndSaysSo();
     theBackupGoesOnWithoutAGap(root);
     assertEquals(
         "",
@@ -58,7 +65,35 @@ abstract class UpgradeChecks {
             "get pod demo-0 --output jsonpath={.spec.containers[0].resources.limits}"));
   }
 
-  private void installRelease() {
+  private void helm(String release, String chart, String values) {
+    shell.run(
+        "helm upgrade --install %s '%s' --namespace %s --set %s,%s"
+            .formatted(release, chart, SCENARIO.namespace(), COMMON, values));
+  }
+
+  private void forgottenValuesOpenNothing() {
+    var pods = demo.pods();
+    helm("demo", "charts/kelvin-cluster", BACKUP);
+    demo.awaitSettled(3);
+    assertEquals("", SCENARIO.kubectl("get kv demo --output jsonpath={.spec.tls}{.spec.auth}"));
+    assertEquals("TLS+Auth", demo.field("security"));
+    assertEquals(pods, demo.pods());
+    assertEquals("[kelvin-operator, root]", demo.field("auth.users"));
+  }
+
+  private void anOpenClusterStaysOpenAndSaysSo() {
+    assertEquals("OK\n", pinned.etcdctl("put k v"));
+    helm("pinned", "charts/kelvin-cluster", "replicas=1");
+    // Otherwise it would wait for a minute after the upgrade of the other cluster.
+    SCENARIO.kubectl("annotate kv/pinned kelvin.dev/upgrade=" + Project.version());
+    pinned.awaitField("version", Project.version());
+    pinned.awaitSettled(1);
+    assertEquals("k\nv\n", pinned.etcdctl("get k"));
+    assertEquals("OpenByOmission", pinned.status().condition("AtRisk").reason());
+  }
+
+  /** Returns the checkout of the release. */
+  private String installRelease() {
     var checkout =
         shell
             .run("scripts/released %s images".formatted(RELEASE_COMMIT))
@@ -70,6 +105,7 @@ abstract class UpgradeChecks {
     shell.run(
         "helm install %s '%s/charts/kelvin-operator' --namespace %s --create-namespace --wait"
             .formatted(Kubernetes.RELEASE, checkout, Kubernetes.OPERATOR_NAMESPACE));
+    return checkout;
   }
 
   private void theBackupGoesOnWithoutAGap(String root) {
