@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param hostnames a client's certificate needs one of these; empty for any
  * @param sameAddress whether a client must connect from an address for which its certificate is
  * @param namesUsers whether the common name of a certificate is a user
+ * @param optional whether a client that has to log in needs no certificate
  * @param applicationCa for the peer port, the file with the CAs of the ports for clients
  */
 public record ClientRules(
@@ -22,6 +23,7 @@ public record ClientRules(
     List<String> hostnames,
     boolean sameAddress,
     boolean namesUsers,
+    boolean optional,
     Optional<Path> applicationCa) {
   public ClientRules {
     commonNames = List.copyOf(commonNames);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
@@ -35,6 +36,7 @@ public final class PortTls implements AutoCloseable {
 
   private final BiConsumer<SocketAddress, String> mistakes;
   private final RelayMark relayMark;
+  private volatile BooleanSupplier loginNeeded = () -> false;
 
   private PortTls(
       TlsSettings settings,
@@ -74,6 +76,17 @@ public final class PortTls implements AutoCloseable {
   /** Whether clients have to show a certificate. */
   public boolean checksClients() {
     return isOn() && settings.clients().trustedCa().isPresent();
+  }
+
+  /** Sets how the port learns whether clients have to log in. Until then, they do not. */
+  public void loginNeededWhile(BooleanSupplier needed) {
+    loginNeeded = needed;
+  }
+
+  /** Whether a client with TLS and without a certificate is refused now. */
+  public boolean needsCertificate() {
+    return checksClients()
+        && !(settings.clients().optional() && (isOptional() || loginNeeded.getAsBoolean()));
   }
 
   /** Returns the certificate that a port has accepted from a client; empty for none. */
@@ -156,7 +169,8 @@ public final class PortTls implements AutoCloseable {
   public Optional<ChannelHandler> httpEntry() {
     return isOn()
         ? Optional.of(
-            new TlsEntry(files.contexts().http(), _ -> true, false, null, handshakes, mistakes))
+            new TlsEntry(
+                files.contexts().http(), _ -> true, null, false, null, handshakes, mistakes))
         : Optional.empty();
   }
 
@@ -172,7 +186,13 @@ public final class PortTls implements AutoCloseable {
 
   private ChannelHandler entry(SslContext tls, ChannelHandler next) {
     return new TlsEntry(
-        tls, settings::isOptionalAt, settings.clients().namesUsers(), next, handshakes, mistakes);
+        tls,
+        settings::isOptionalAt,
+        settings.clients().optional() ? this::needsCertificate : null,
+        settings.clients().namesUsers(),
+        next,
+        handshakes,
+        mistakes);
   }
 
   /** The context for connections to other nodes. Must not be called without TLS. */

@@ -72,10 +72,11 @@ record TlsContexts(
           ? Trust.ofAll()
           : new NodeTrust(settings.clients().trustedCa(), revocations)
     };
-    var required = checked ? ClientAuth.REQUIRE : ClientAuth.NONE;
+
     // Probes and Prometheus have no certificate. The HTTP server itself refuses their requests for
     // keys.
     var requested = checked ? ClientAuth.OPTIONAL : ClientAuth.NONE;
+    var required = checked && !settings.clients().optional() ? ClientAuth.REQUIRE : requested;
     var tcp = forNetty(settings, context(credential, clients), false, required);
     CipherSuites.check(
         settings.cipherSuites().stream().map(TlsContexts::javaName).toList(), tcp.cipherSuites());

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -36,6 +37,7 @@ final class TlsEntry extends ChannelInboundHandlerAdapter {
 
   private final SslContext tls;
   private final Predicate<SocketAddress> optional;
+  private final BooleanSupplier needsCertificate;
   private final boolean namesUsers;
   private final ChannelHandler next;
   private final Executor handshakes;
@@ -46,6 +48,8 @@ final class TlsEntry extends ChannelInboundHandlerAdapter {
 
   /**
    * @param optional whether clients may do without TLS at an address of the node
+   * @param needsCertificate whether a client without one is refused now; null if the handshake has
+   *     decided that
    * @param next the handler that takes this one's place when the client is admitted; null if all
    *     others are there already
    * @param handshakes from {@link HandshakeSteps#threads}
@@ -54,12 +58,14 @@ final class TlsEntry extends ChannelInboundHandlerAdapter {
   TlsEntry(
       SslContext tls,
       Predicate<SocketAddress> optional,
+      BooleanSupplier needsCertificate,
       boolean namesUsers,
       ChannelHandler next,
       Executor handshakes,
       BiConsumer<SocketAddress, String> mistakes) {
     this.tls = tls;
     this.optional = optional;
+    this.needsCertificate = needsCertificate;
     this.namesUsers = namesUsers;
     this.next = next;
     this.handshakes = handshakes;
@@ -129,6 +135,11 @@ final class TlsEntry extends ChannelInboundHandlerAdapter {
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof SslHandshakeCompletionEvent handshake) {
       if (handshake.isSuccess()) {
+        if (needsCertificate != null && PortTls.clientCertificate(context.channel()).isEmpty()) {
+          context
+              .pipeline()
+              .addBefore(context.name(), null, new CertificateGate(needsCertificate, mistakes));
+        }
         admit(context);
       } else {
         tell(context, handshake.cause());

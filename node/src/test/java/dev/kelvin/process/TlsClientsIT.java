@@ -115,6 +115,29 @@ class TlsClientsIT {
   }
 
   @Test
+  void aPasswordStandsInForAnOptionalCertificateOnlyWhileClientsHaveToLogIn() throws Exception {
+    Tools.assumeOnPath("etcdctl");
+    var options = new ArrayList<>(ca.serverOptions(ca.issue("optional")));
+    options.addAll(
+        List.of(
+            "--client-cert-optional",
+            "--bootstrap",
+            "--root-password-file=" + Files.writeString(dir.resolve("password"), "pen")));
+    try (var other = new NodeProcess(dir, "n2").start(options.toArray(String[]::new))) {
+      other.awaitOutput("ready to serve client requests");
+      var etcdctl = new Etcdctl("https://" + other.clientAddress());
+      var root = Optional.of(ca.issue("root"));
+      etcdctl.ok(showing(Optional.empty(), "put", "k", "v", "--user=root:pen"));
+      assertTrue(
+          etcdctl.refused(showing(Optional.empty(), "get", "k")).contains("user name is empty"));
+
+      etcdctl.ok(showing(root, "auth", "disable"));
+      etcdctl.refused(showing(Optional.empty(), "get", "k", "--command-timeout=2s"));
+      assertEquals("k\nv\n", etcdctl.ok(showing(application, "get", "k")));
+    }
+  }
+
+  @Test
   void etcdctlIsRefusedWithoutAValidCertificate() {
     Tools.assumeOnPath("etcdctl");
     var etcdctl = new Etcdctl("https://" + node.clientAddress());

@@ -168,7 +168,7 @@ class PortTlsTest {
     client.wrap(ByteBuffer.allocate(0), greeting);
     try (var files = new TlsFiles(TestSettings.of(node))) {
       var entry =
-          new TlsEntry(files.contexts().tcp(), _ -> false, true, null, _ -> {}, (_, _) -> {});
+          new TlsEntry(files.contexts().tcp(), _ -> false, null, true, null, _ -> {}, (_, _) -> {});
       var channel = new EmbeddedChannel(entry);
       channel.writeInbound(Unpooled.wrappedBuffer(greeting.flip()));
       channel.writeInbound(Unpooled.wrappedBuffer(new byte[100_000]));

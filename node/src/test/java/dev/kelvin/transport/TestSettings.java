@@ -58,7 +58,7 @@ final class TestSettings {
       List<String> commonNames,
       boolean sameAddress) {
     return new ClientRules(
-        trustedCa, revocations, commonNames, List.of(), sameAddress, true, Optional.empty());
+        trustedCa, revocations, commonNames, List.of(), sameAddress, true, false, Optional.empty());
   }
 
   private static TlsSettings settings(Issued issued, ClientRules clients, boolean optional) {

@@ -58,7 +58,7 @@ public class AdmissionFilter {
           ? ""
           : "TLS is required: use https://";
     }
-    return tls.checksClients() && !hasCertificate(session)
+    return tls.needsCertificate() && !hasCertificate(session)
         ? "a client certificate is required"
         : "";
   }

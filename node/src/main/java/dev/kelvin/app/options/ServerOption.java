@@ -290,6 +290,11 @@ public enum ServerOption {
       "BOOLEAN",
       "",
       "Whether the certificate of a client names its user. Default: true with --trusted-ca-file."),
+  CLIENT_CERT_OPTIONAL(
+      "client-cert-optional",
+      "BOOLEAN",
+      "false",
+      "With --trusted-ca-file: while authentication is enabled, a password will do without a certificate."),
   CLIENT_CRL_FILE("client-crl-file", "FILE", "", "List of revoked certificates of clients."),
   CLIENT_CERT_ALLOWED_CN(
       "client-cert-allowed-cn", "NAME,...", "", "Common names that clients may have."),

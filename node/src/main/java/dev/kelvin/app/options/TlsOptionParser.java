@@ -48,6 +48,7 @@ final class TlsOptionParser {
     needs(ServerOption.KEY_FILE, ServerOption.CERT_FILE);
     needs(ServerOption.TRUSTED_CA_FILE, source);
     needs(ServerOption.CLIENT_CERT_AUTH, ServerOption.TRUSTED_CA_FILE);
+    needs(ServerOption.CLIENT_CERT_OPTIONAL, ServerOption.TRUSTED_CA_FILE);
     needs(ServerOption.CLIENT_CRL_FILE, ServerOption.TRUSTED_CA_FILE);
     needs(ServerOption.CLIENT_CERT_ALLOWED_CN, ServerOption.TRUSTED_CA_FILE);
     needs(ServerOption.CLIENT_CERT_ALLOWED_HOSTNAME, ServerOption.TRUSTED_CA_FILE);
@@ -69,6 +70,7 @@ final class TlsOptionParser {
                 names(ServerOption.CLIENT_CERT_ALLOWED_HOSTNAME),
                 false,
                 !options.get(ServerOption.CLIENT_CERT_AUTH, "false"::equals),
+                given(ServerOption.CLIENT_CERT_OPTIONAL),
                 Optional.empty()),
             plain(ServerOption.LISTEN_CLIENT),
             false);
@@ -117,6 +119,7 @@ final class TlsOptionParser {
                 names(ServerOption.PEER_CERT_ALLOWED_CN),
                 names(ServerOption.PEER_CERT_ALLOWED_HOSTNAME),
                 !options.get(ServerOption.PEER_SKIP_CLIENT_SAN_VERIFICATION, OptionParser::bool),
+                false,
                 false,
                 file(ServerOption.TRUSTED_CA_FILE)),
             plain(ServerOption.LISTEN_PEER),

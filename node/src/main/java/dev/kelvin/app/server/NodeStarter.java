@@ -52,6 +52,9 @@ public final class NodeStarter {
                 Runtime.getRuntime().halt(1);
               });
       started.complete(node);
+      tls.client()
+          .loginNeededWhile(
+              () -> node.member().filter(member -> member.reader().auth().enabled()).isPresent());
       node.whenCaughtUp(() -> options.memberFolder().unlinkWal(options.dataDir()));
       return new NodeFactory.Running() {
         @Override
