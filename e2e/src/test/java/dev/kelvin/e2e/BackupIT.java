@@ -88,10 +88,8 @@ class BackupIT {
         DEMO.field("restored.revision"), lostSeconds);
     assertTrue(lostSeconds <= MAX_LOSS_SECONDS, lostSeconds + " s are lost");
     assertEquals("0", run("root:" + DEMO.rootPassword(), "get --prefix price --count-only"));
-    assertTrue(
-        DEMO.kelvin(APP, "get clock --rev " + DEMO.field("restored.revision"))
-            .output()
-            .contains("compacted"));
+    long skipped = Long.parseLong(DEMO.field("restored.revision")) + 1;
+    assertTrue(DEMO.kelvin(APP, "get clock --rev " + skipped).output().contains("compacted"));
     awaitBackupOf(1_000_000_001);
 
     assertEquals("NoRisk", DEMO.status().condition("AtRisk").reason());

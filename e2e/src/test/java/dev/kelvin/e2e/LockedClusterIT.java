@@ -42,7 +42,7 @@ class LockedClusterIT {
 
     var pods = cluster.pods();
     SCENARIO.kubectl("delete pvc data-late-0 --wait=false");
-    cluster.patch("{\"auth\": {\"users\": null}, \"node\": {\"logJson\": true}}");
+    cluster.patch("{\"auth\": {\"users\": []}, \"node\": {\"logJson\": true}}");
     cluster.awaitSaid("Degraded", "DataWouldBeLost", "set replicas: 3");
     assertEquals(pods, cluster.pods());
     cluster.patch("{\"replicas\": 3}");

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * is missing keeps the value that is on record: in the status, and in a mark on the StatefulSet and
  * on the volume claims.
  *
- * @param appUser whether the user {@code app} exists without being declared
+ * @param appUser whether the user {@code app} exists without being declared. Its first declaration
+ *     ends that, so that it never gets all keys back by omission.
  */
 @NullMarked
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -100,7 +101,7 @@ public record Access(
         spec.auth() == null ? auth : with(spec.auth()),
         spec.network() == null || spec.network().from() == null ? network : spec.network(),
         givenOrKept(spec.tenantNamespaces(), tenantNamespaces),
-        appUser);
+        appUser && (spec.auth() == null || !AppUser.isDeclared(spec.auth())));
   }
 
   private Tls with(Tls given) {

@@ -2,9 +2,7 @@ package dev.kelvin.operator.children;
 
 import dev.kelvin.operator.crd.Auth;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -31,20 +29,21 @@ public final class AppUser {
     return !roles.isEmpty() && !roles.contains(ROLE.name());
   }
 
-  /** Adds the user and its role, each unless one with its name is declared. */
-  static Auth addTo(Auth auth) {
-    return new Auth(
-        auth.enabled(),
-        auth.rootSecretName(),
-        including(auth.roles(), ROLE, Auth.Role::name),
-        including(auth.users(), USER, Auth.User::name));
+  static boolean isDeclared(Auth auth) {
+    return listed(auth.users()).anyMatch(user -> user.name().equals(NAME));
   }
 
-  private static <T> List<T> including(
-      @Nullable List<T> declared, T added, Function<T, String> name) {
-    var listed = Objects.requireNonNullElse(declared, List.<T>of());
-    return listed.stream().map(name).anyMatch(name.apply(added)::equals)
-        ? listed
-        : Stream.concat(listed.stream(), Stream.of(added)).toList();
+  /** Adds the user if asked to, and its role if a user has that and it is not declared. */
+  static Auth complete(Auth auth, boolean withUser) {
+    var users = Stream.concat(listed(auth.users()), Stream.of(USER).filter(_ -> withUser)).toList();
+    boolean withRole =
+        users.stream().flatMap(user -> listed(user.roles())).anyMatch(ROLE.name()::equals)
+            && listed(auth.roles()).noneMatch(role -> role.name().equals(ROLE.name()));
+    var roles = Stream.concat(listed(auth.roles()), Stream.of(ROLE).filter(_ -> withRole)).toList();
+    return new Auth(auth.enabled(), auth.rootSecretName(), roles, users);
+  }
+
+  private static <T> Stream<T> listed(@Nullable List<T> field) {
+    return Stream.ofNullable(field).flatMap(List::stream);
   }
 }

@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * The spec of a cluster. A field that is not set has its default, or the value of the {@link
@@ -202,13 +201,8 @@ public final class Effective {
     return Optional.of(users()).filter(Auth::enabled);
   }
 
-  /** Whether the user {@code app} is there without being declared. */
-  public boolean addsAppUser() {
-    return !Objects.equals(users().users(), access().auth().users());
-  }
-
   private Auth users() {
-    return access().appUser() ? AppUser.addTo(access().auth()) : access().auth();
+    return AppUser.complete(access().auth(), access().appUser());
   }
 
   /**
@@ -216,9 +210,8 @@ public final class Effective {
    * so that applications can be ready for that.
    */
   public List<String> usersWithOwnSecret() {
-    return Stream.ofNullable(users().users())
+    return users().users().stream()
         .filter(_ -> tls().isPresent() || auth().isPresent())
-        .flatMap(List::stream)
         .filter(user -> user.passwordSecret() == null)
         .map(Auth.User::name)
         .toList();

@@ -28,7 +28,7 @@ public record Auth(
             message = "the role root may do everything already: choose another name")
         List<Role> roles,
     @JsonPropertyDescription(
-            "Users. The operator undoes all other changes of these users, and leaves other users alone. It deletes a user that you remove from this list. There is also the user app with the role kelvin-app, unless you declare it with other roles. A cluster that had authentication before 0.6.0 has neither.")
+            "Users. The operator undoes all other changes of these users, and leaves other users alone. It deletes a user that you remove from this list. There is also the user app with the role kelvin-app, until you declare it yourself. A cluster that had authentication before 0.6.0 does not get that user.")
         @Size(max = 64)
         @ValidationRule(
             value = "self.all(u, !(u.name in ['root', 'kelvin-operator']))",

@@ -91,7 +91,7 @@ final class AuthObserver {
       }
       throw e;
     }
-    boolean addsApp = Effective.of(cluster).addsAppUser();
+    boolean addsApp = Effective.of(cluster).access().appUser();
     if (addsApp && migrating) {
       passwords = passwords.withoutApp(App.POSTPONED);
     }

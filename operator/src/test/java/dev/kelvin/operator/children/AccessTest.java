@@ -55,7 +55,11 @@ class AccessTest {
   }
 
   @Test
-  void aDeclaredAppHasOnlyItsDeclaredRoles() {
+  void aDeclaredAppHasOnlyItsDeclaredRolesAndDoesNotComeBackWithMore() {
+    assertEquals(
+        List.of(),
+        Effective.of(after("{auth: {users: [{name: app}]}}", "{auth: {users: []}}"))
+            .usersWithOwnSecret());
     assertEquals(
         List.of(new Auth.User("app", null, null)), users("{auth: {users: [{name: app}]}}"));
   }
