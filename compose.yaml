@@ -12,6 +12,8 @@ x-options: &options
   KELVIN_LISTEN_CLIENT: 0.0.0.0:2379
   KELVIN_LISTEN_PEER: 0.0.0.0:2380
   KELVIN_LISTEN_HTTP: 0.0.0.0:2381
+  # Only this machine reaches the ports. KELVIN_ROOT_PASSWORD instead closes the cluster.
+  KELVIN_OPEN: "true"
 
 services:
   n1:

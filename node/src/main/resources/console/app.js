@@ -97,7 +97,7 @@ function App() {
           overview &&
           html`<div class="row">
           <span class="grow">${overview.user || "Authentication is off"}</span>
-          ${hasToken() && html`<button class="plain" onClick=${logOut}>Log out</button>`}
+          ${hasToken() && html`<button class="plain" title="Removes the token from this browser. A copy of it works until it expires." onClick=${logOut}>Log out</button>`}
         </div>`
         }
         <button class="plain" data-key="?" onClick=${() => open(html`<${Shortcuts} />`)}>Keyboard <kbd>?</kbd></button>

@@ -24,7 +24,9 @@ public enum Feature {
   READ_LIMITS(1, 7, 16),
   STANDBY(4, 8, 16),
   /** A store has them from its first restore, recovery or failover on. */
-  SKIPPED_REVISIONS(1, 9, 32);
+  SKIPPED_REVISIONS(1, 9, 32),
+  /** Members prove to each other that they are members. */
+  PEER_PROOFS(1, 9, 0);
 
   /** The format of new clusters. */
   public static final int NEWEST_CLUSTER_FORMAT = all(Feature::clusterFormat).max().orElseThrow();

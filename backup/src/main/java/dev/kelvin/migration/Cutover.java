@@ -103,7 +103,7 @@ final class Cutover {
             "etcd is fenced already. Before 3.6, it lets everybody change users then: check them");
       }
       users = file.users();
-      equalize(file, new SnapshotCopy(file, target));
+      equalize(file, new SnapshotCopy(file, source, target));
     }
   }
 
@@ -117,7 +117,7 @@ final class Cutover {
         throw failure(
             "the users of etcd have changed during the cutover; check them, and repeat it");
       }
-      var copy = new SnapshotCopy(file, target);
+      var copy = new SnapshotCopy(file, source, target);
       var keys = equalize(file, copy);
       if (!fences().contains(fence)
           || source.header().getRevision() != keys.revision

@@ -99,7 +99,7 @@ final class Follower {
   private void copy() throws IOException {
     report("copying a snapshot of etcd");
     try (var file = source.snapshot()) {
-      new SnapshotCopy(file, target).sendKeys(target.bind(source));
+      new SnapshotCopy(file, source, target).sendKeys(target.bind(source));
     }
   }
 

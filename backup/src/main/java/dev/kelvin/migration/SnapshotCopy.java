@@ -5,6 +5,7 @@ import dev.kelvin.auth.AuthState;
 import dev.kelvin.cli.Exit;
 import dev.kelvin.cli.FailedException;
 import dev.kelvin.proto.history.Grant;
+import dev.kelvin.proto.history.Guard;
 import dev.kelvin.proto.history.JournalRecord;
 import dev.kelvin.proto.migration.MigrationStatus;
 import dev.kelvin.proto.mvccpb.KeyValue;
@@ -30,7 +31,7 @@ final class SnapshotCopy {
   private long changes;
 
   /** Makes sure first that Kelvin can take the users and leases in the end. */
-  SnapshotCopy(EtcdFile file, Target target) throws IOException {
+  SnapshotCopy(EtcdFile file, Source source, Target target) throws IOException {
     this.file = file;
     this.target = target;
     var status = target.status();
@@ -38,6 +39,13 @@ final class SnapshotCopy {
       throw new FailedException(
           Exit.FAILURE,
           "etcd has authentication on, and Kelvin would show its keys to everybody. Lock Kelvin first: --root-password-file, or spec.auth of the KvCluster");
+    }
+    if (status.getHistory().getGuard() == Guard.UNGUARDED
+        && !status.getAuthEnabled()
+        && source.demandsCertificates()) {
+      throw new FailedException(
+          Exit.FAILURE,
+          "etcd demands client certificates, and Kelvin would show its keys to everybody. Close Kelvin first: --root-password-file, --trusted-ca-file, or spec.tls of the KvCluster");
     }
     var leases = new AtomicLong();
     file.leases(_ -> leases.incrementAndGet());

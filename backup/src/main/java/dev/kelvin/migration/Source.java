@@ -4,7 +4,10 @@ import dev.kelvin.cli.Exit;
 import dev.kelvin.cli.FailedException;
 import dev.kelvin.cli.Session;
 import dev.kelvin.cli.Snapshots;
+import dev.kelvin.client.Client;
+import dev.kelvin.client.Endpoint;
 import dev.kelvin.client.Method;
+import dev.kelvin.client.NoEndpointException;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.error.FileErrors;
@@ -16,10 +19,12 @@ import dev.kelvin.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
 import dev.kelvin.store.etcd.EtcdFile;
+import dev.kelvin.tls.ClientTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** The etcd that has the data. */
 final class Source {
@@ -45,6 +50,23 @@ final class Source {
   /** Afterwards, the current endpoint has applied all that was acknowledged before. */
   ResponseHeader header() {
     return side.call(Method.RANGE, probe(0)).getHeader();
+  }
+
+  /** Whether etcd answers this process, but no client without a certificate. */
+  boolean demandsCertificates() throws IOException {
+    var session = side.session();
+    if (session.endpoints().stream().noneMatch(Endpoint::tls)) {
+      return false;
+    }
+    var anonymous = Optional.of(ClientTls.trustingAll(Optional.empty()));
+    try (var stranger =
+        new Client(session.endpoints(), session.timeout(), anonymous, Optional.empty())) {
+      stranger.call(Method.RANGE, probe(0));
+      return false;
+    } catch (NoEndpointException | ServerException refused) {
+      header();
+      return true;
+    }
   }
 
   boolean isCompacted(long revision) {

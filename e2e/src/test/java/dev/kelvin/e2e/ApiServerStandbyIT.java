@@ -49,7 +49,7 @@ class ApiServerStandbyIT {
       id =
           shell
               .run(
-                  "docker run -d --env OPTIONAL_KELVIN_OPEN=true --network %s %s -v '%s':/target %s server --listen-client=0.0.0.0:2379 --advertise-client=http://store:2379"
+                  "docker run -d --network %s %s -v '%s':/target %s server --open --listen-client=0.0.0.0:2379 --advertise-client=http://store:2379"
                       .formatted(network.getId(), options, dir, Kubernetes.image("node")))
               .strip();
       // Not by an option, with which the container could not be started again.

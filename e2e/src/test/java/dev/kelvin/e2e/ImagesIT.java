@@ -34,7 +34,7 @@ class ImagesIT {
   /** Starts an open node without any other option but its volume and port. */
   private void runNode(String image) {
     shell.run(
-        "docker run --detach --name %s --env OPTIONAL_KELVIN_OPEN=true --publish 127.0.0.1::2379 --volume %1$s:/var/lib/kelvin %s"
+        "docker run --detach --name %s --env KELVIN_OPEN=true --publish 127.0.0.1::2379 --volume %1$s:/var/lib/kelvin %s"
             .formatted(NAME, image));
   }
 

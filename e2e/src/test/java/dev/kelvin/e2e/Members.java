@@ -59,12 +59,11 @@ final class Members implements AutoCloseable {
           var node =
               new GenericContainer<>(DockerImageName.parse(Kubernetes.image("node")))
                   .withNetwork(network)
-                  .withEnv("OPTIONAL_KELVIN_OPEN", "true")
                   .withExposedPorts(CLIENT_PORT, 2381)
                   .withCommand(
                       "server",
                       "--name=" + name,
-                      "--listen-client=0.0.0.0:2379",
+                      "--open", "--listen-client=0.0.0.0:2379",
                       "--listen-peer=0.0.0.0:2380",
                       "--listen-http=0.0.0.0:2381",
                       "--advertise-client=%s://%s:2379".formatted(scheme, name),

@@ -26,6 +26,7 @@ import dev.kelvin.store.model.MemberChange;
 import dev.kelvin.tls.ChannelSecurity;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
+import io.grpc.stub.AbstractStub;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -54,12 +55,18 @@ public final class AdminClient implements LeaderClient {
   private final PeerChannels channels;
   private final EventLoopGroup loops;
   private final Supplier<PeerCredentials> credentials;
+  private final Supplier<PeerCredentials> observer;
 
   /**
    * @param credentials returns what shows that this node is a member
+   * @param observer the same for questions about the status
    */
   public AdminClient(
-      PeerChannels channels, EventLoopGroup loops, Supplier<PeerCredentials> credentials) {
+      PeerChannels channels,
+      EventLoopGroup loops,
+      Supplier<PeerCredentials> credentials,
+      Supplier<PeerCredentials> observer) {
+    this.observer = observer;
     this.credentials = credentials;
     this.channels = channels;
     this.loops = loops;
@@ -161,7 +168,7 @@ public final class AdminClient implements LeaderClient {
       Consumer<StatusResponse> answer,
       Consumer<Status> failure) {
     var channel = connect(address);
-    CareGrpc.newStub(channel)
+    asObserver(CareGrpc.newStub(channel))
         .withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS)
         .status(StatusRequest.getDefaultInstance(), new Once<>(channel, answer, failure));
   }
@@ -214,6 +221,10 @@ public final class AdminClient implements LeaderClient {
         .directExecutor()
         .idleTimeout(30, TimeUnit.SECONDS)
         .build();
+  }
+
+  <S extends AbstractStub<S>> S asObserver(S stub) {
+    return observer.get().attachTo(stub);
   }
 
   CareGrpc.CareBlockingStub asMember(CareGrpc.CareBlockingStub stub) {

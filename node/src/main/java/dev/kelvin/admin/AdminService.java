@@ -55,6 +55,12 @@ import org.jboss.logging.Logger;
 public final class AdminService extends CareGrpc.CareImplBase {
   private static final Logger LOG = Logger.getLogger("kelvin.member");
 
+  /** For a caller that has not shown what the node needs. */
+  public static final String LOCKED =
+      "kelvin: this node is locked; give --user with the role root and its password, a node's"
+          + " certificate, --peer-token-file, or --data-dir on the node's machine. A node with"
+          + " --peer-open asks for none";
+
   /**
    * Changes of this node itself. Each method may block. It throws {@link Refused} if it refuses.
    */
@@ -121,7 +127,25 @@ public final class AdminService extends CareGrpc.CareImplBase {
 
   @Override
   public void status(StatusRequest request, StreamObserver<StatusResponse> answer) {
-    give(answer, report.status(request));
+    give(answer, PeerCredentials.VOUCHED.get() ? report.status(request) : brief(report.status()));
+  }
+
+  /** What nodes must know of each other before they share a secret. */
+  private static StatusResponse brief(StatusResponse all) {
+    return StatusResponse.newBuilder()
+        .setBrief(true)
+        .setState(all.getState())
+        .setName(all.getName())
+        .setVersion(all.getVersion())
+        .setMemberId(all.getMemberId())
+        .setClusterId(all.getClusterId())
+        .addAllAncestors(all.getAncestorsList())
+        .setLastIndex(all.getLastIndex())
+        .setLastTerm(all.getLastTerm())
+        .setShortOfSpace(all.getShortOfSpace())
+        .setPeerUrl(all.getPeerUrl())
+        .setJsonAddress(all.getJsonAddress())
+        .build();
   }
 
   @Override

@@ -67,8 +67,8 @@ public final class ClusterSurvey<A extends Message> implements AutoCloseable {
         client,
         cluster,
         () -> own.status(QUESTION),
-        stub -> stub.status(QUESTION),
-        StatusResponse::getMemberId);
+        stub -> client.asObserver(stub).status(QUESTION),
+        status -> status.getBrief() ? 0 : status.getMemberId());
   }
 
   public static ClusterSurvey<ActivityResponse> ofActivity(

@@ -101,7 +101,11 @@ public final class ForcedRecovery {
     var loops = new NioEventLoopGroup(1);
     try {
       var client =
-          new AdminClient(new PeerChannels(config.peerTls()), loops, () -> PeerCredentials.NONE);
+          new AdminClient(
+              new PeerChannels(config.peerTls()),
+              loops,
+              () -> PeerCredentials.NONE,
+              () -> PeerCredentials.NONE);
       var voters = cluster.members().stream().filter(member -> !member.learner()).toList();
       var answers =
           voters.stream()

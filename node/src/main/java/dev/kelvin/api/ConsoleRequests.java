@@ -50,7 +50,12 @@ public final class ConsoleRequests {
     step(
         request,
         exchange,
-        (catalog, rights) -> catalog.usage(request, rights.readable(), System.currentTimeMillis()));
+        (catalog, rights) ->
+            catalog.usage(
+                request,
+                rights.readable(),
+                requests.access().firstRevision(exchange.caller()),
+                System.currentTimeMillis()));
   }
 
   private void step(
@@ -163,7 +168,10 @@ public final class ConsoleRequests {
             .addAllAlarms(own.getAlarmsList());
     var tenant = reader.tenants().ofUser(rights.state(), rights.client().user());
     if (tenant != null) {
-      overview.setTenantPrefix(tenant.prefix());
+      overview
+          .setTenantPrefix(tenant.prefix())
+          .setCompactRevision(
+              Math.max(reader.compactRevision(), tenant.row().getTenant().getFirstRevision()));
     }
     for (var member : node.cluster().members()) {
       var shown =

@@ -3,7 +3,9 @@ package dev.kelvin.api;
 import com.google.common.base.Ascii;
 import com.google.protobuf.MessageLite;
 import dev.kelvin.api.call.Exchange;
+import dev.kelvin.api.check.Access;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.etcdserverpb.AuthStatusRequest;
 import dev.kelvin.proto.history.ChangesRequest;
 import dev.kelvin.proto.history.ChangesResponse;
 import dev.kelvin.proto.history.DigestRequest;
@@ -50,6 +52,11 @@ public final class HistoryRequests {
         .build();
   }
 
+  /** The same, with what guards the cluster. */
+  static HistoryStatus stamped(HistoryStatus status, Access access) {
+    return stamped(status.toBuilder().setGuard(access.guard()).build());
+  }
+
   public void status(HistoryStatusRequest request, Exchange exchange) {
     requests
         .admission()
@@ -59,7 +66,10 @@ public final class HistoryRequests {
             () ->
                 requests
                     .store(exchange)
-                    .read(exchange, reader -> new Outcome.Done(stamped(reader.historyStatus()))));
+                    .read(
+                        exchange,
+                        reader ->
+                            new Outcome.Done(stamped(reader.historyStatus(), requests.access()))));
   }
 
   public void revisionAt(RevisionAtRequest request, Exchange exchange) {
@@ -73,7 +83,7 @@ public final class HistoryRequests {
       requests.hold(
           request.getSerializedSize(),
           exchange,
-          held -> read(request, pageBytes(), held, rows -> rows.versions(request)));
+          held -> read(request, pageBytes(), held, rows -> visible(rows, held).versions(request)));
     }
   }
 
@@ -81,15 +91,27 @@ public final class HistoryRequests {
     requests.hold(
         request.getSerializedSize(),
         exchange,
-        held -> read(request, Past.PAGE_BYTES, held, rows -> rows.events(request)));
+        held -> read(request, Past.PAGE_BYTES, held, rows -> visible(rows, held).events(request)));
   }
 
+  private TenantHistory visible(Past rows, Exchange exchange) {
+    return new TenantHistory(rows, requests.access().firstRevision(exchange.caller()));
+  }
+
+  /** A backup without a login still gets the change that closes the cluster, for its standbys. */
   public void changes(ChangesRequest request, Exchange exchange) {
     read(
-        request,
+        request.getProcessId() == PROCESS_ID ? AuthStatusRequest.getDefaultInstance() : request,
         pageBytes(),
         exchange,
-        rows -> signed(rows.changes(request, System.currentTimeMillis())));
+        rows -> {
+          long nowMillis = System.currentTimeMillis();
+          var refusal = requests.access().refusal(request, exchange.caller());
+          return signed(
+              refusal == null
+                  ? rows.changes(request, nowMillis)
+                  : rows.changesWhileOpen(request, nowMillis).orElse(new Outcome.Failed(refusal)));
+        });
   }
 
   private static Outcome signed(Outcome outcome) {
@@ -111,7 +133,7 @@ public final class HistoryRequests {
                         exchange,
                         reader ->
                             request.getKeysRevision() == 0
-                                ? new Outcome.Done(stamped(reader.digest()))
+                                ? new Outcome.Done(stamped(reader.digest(), requests.access()))
                                 : reader.digest(request.getKeysRevision())));
   }
 

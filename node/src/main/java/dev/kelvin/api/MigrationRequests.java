@@ -55,7 +55,7 @@ public final class MigrationRequests {
     return new Outcome.Done(
         MigrationStatus.newBuilder()
             .setState(reader.journal().getMigration())
-            .setHistory(HistoryRequests.stamped(reader.historyStatus()))
+            .setHistory(HistoryRequests.stamped(reader.historyStatus(), requests.access()))
             .setAuthEnabled(reader.auth().enabled())
             .setMaxLeases(maxLeases())
             .build());

@@ -135,7 +135,13 @@ public final class Share {
   /** Creates a watch that counts for this share, or returns why it cannot. */
   public @Nullable ApiError watch(WatchStream stream, WatchRequest watch) {
     stream.countFor(usage, memory());
-    return stream.tryCreate(watch, this::watchRefusal);
+    return stream.tryCreate(watch, firstWatchedRevision(), this::watchRefusal);
+  }
+
+  /** The events before it are not those of this tenant. */
+  public long firstWatchedRevision() {
+    long first = limits().getFirstRevision();
+    return first == 0 ? 0 : first + 1;
   }
 
   /** Returns why a tenant that has so many watches on this member gets no further one. */

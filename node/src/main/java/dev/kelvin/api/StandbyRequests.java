@@ -70,7 +70,8 @@ public final class StandbyRequests {
     long reachableBytes = node.member().map(member -> member.metrics().roomBytes()).orElse(-1L);
     return new Outcome.Done(
         StandbyStatus.newBuilder()
-            .setHistory(HistoryRequests.stamped(history).toBuilder().setStandby(standby))
+            .setHistory(
+                HistoryRequests.stamped(history, requests.access()).toBuilder().setStandby(standby))
             .setClusterId(node.clusterId())
             .setStaged(journal.getMigration())
             .setStored(

@@ -50,15 +50,40 @@ public final class TenantRequests {
         .linearizable(
             command,
             exchange,
-            () ->
-                requests
-                    .writes()
-                    .propose(
-                        CommandKind.TENANT,
-                        command,
-                        command.toByteArray(),
-                        hasTenants() ? null : ApiError.NO_TENANTS,
-                        exchange));
+            () -> {
+              if (command.hasAdd()) {
+                add(command, exchange);
+              } else {
+                propose(command, exchange);
+              }
+            });
+  }
+
+  /** The history of a prefix may be that of another team. */
+  private void add(TenantCommand command, Exchange exchange) {
+    requests
+        .store(exchange)
+        .inPool(
+            Effort.SHORT,
+            exchange,
+            reader -> TenantHistory.firstRevision(reader, command.getAdd().getPrefix()),
+            revision ->
+                propose(
+                    command.toBuilder()
+                        .setAdd(command.getAdd().toBuilder().setFirstRevision(revision))
+                        .build(),
+                    exchange));
+  }
+
+  private void propose(TenantCommand command, Exchange exchange) {
+    requests
+        .writes()
+        .propose(
+            CommandKind.TENANT,
+            command,
+            command.toByteArray(),
+            hasTenants() ? null : ApiError.NO_TENANTS,
+            exchange);
   }
 
   private boolean hasTenants() {

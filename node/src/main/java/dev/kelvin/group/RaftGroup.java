@@ -24,6 +24,7 @@ import dev.kelvin.peer.GrpcTransport;
 import dev.kelvin.peer.MessageDelivery;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerChannels;
+import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.peer.PeerIdentity;
 import dev.kelvin.peer.PeerMeters;
 import dev.kelvin.raft.RaftConfig;
@@ -267,6 +268,7 @@ public final class RaftGroup implements AutoCloseable {
         new LeaseClient(
             store::cluster,
             transport::origin,
+            () -> PeerCredentials.observer(secret.value()),
             channels,
             loops,
             leaderTasks,
@@ -381,6 +383,10 @@ public final class RaftGroup implements AutoCloseable {
 
   public ByteString secret() {
     return secret.value();
+  }
+
+  public PeerCredentials observerCredentials() {
+    return PeerCredentials.observer(secret.value());
   }
 
   public LeaseForwarder leases() {

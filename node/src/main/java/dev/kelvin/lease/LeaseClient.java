@@ -2,6 +2,7 @@ package dev.kelvin.lease;
 
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerChannels;
+import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.proto.lease.AskRequest;
 import dev.kelvin.proto.lease.AskResponse;
 import dev.kelvin.proto.lease.LeaseTimesGrpc;
@@ -27,6 +28,7 @@ import java.util.function.Supplier;
 public final class LeaseClient implements LeaseForwarder.Others, AutoCloseable {
   private final Supplier<ClusterState> cluster;
   private final LongFunction<Optional<PeerAddress>> origin;
+  private final Supplier<PeerCredentials> credentials;
   private final PeerChannels channels;
   private final EventLoopGroup loops;
   private final Executor executor;
@@ -43,12 +45,14 @@ public final class LeaseClient implements LeaseForwarder.Others, AutoCloseable {
   public LeaseClient(
       Supplier<ClusterState> cluster,
       LongFunction<Optional<PeerAddress>> origin,
+      Supplier<PeerCredentials> credentials,
       PeerChannels channels,
       EventLoopGroup loops,
       Executor executor,
       int deadlineMillis) {
     this.cluster = cluster;
     this.origin = origin;
+    this.credentials = credentials;
     this.channels = channels;
     this.loops = loops;
     this.executor = executor;
@@ -73,7 +77,9 @@ public final class LeaseClient implements LeaseForwarder.Others, AutoCloseable {
     for (var ask : questions) {
       request.addQuestions(Question.newBuilder().setLease(ask.lease()).setRenew(ask.renew()));
     }
-    LeaseTimesGrpc.newStub(channel)
+    credentials
+        .get()
+        .attachTo(LeaseTimesGrpc.newStub(channel))
         .withDeadlineAfter(deadlineMillis, TimeUnit.MILLISECONDS)
         .ask(
             request.build(),

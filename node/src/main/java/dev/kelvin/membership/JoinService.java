@@ -31,8 +31,8 @@ public final class JoinService {
   private static final Logger LOG = Logger.getLogger("kelvin.member");
 
   private static final String UNANNOUNCED =
-      "kelvin: authentication is on, so root must announce this node (etcdctl member add %s"
-          + " --peer-urls=%s), or it needs a node's certificate or --root-password-file. Members"
+      "kelvin: this cluster is closed, so an administrator must announce this node (etcdctl member add %s"
+          + " --peer-urls=%s), or it needs a node's certificate, --root-password-file or --peer-token-file. Members"
           + " with --peer-open admit every node";
 
   private final Supplier<Replica> replica;
@@ -76,9 +76,13 @@ public final class JoinService {
 
   /**
    * @param needsAnnouncement whether the node may only take the place of a member that was added
+   * @param welcome what the node learns beside its place, if it is admitted
    */
   public void join(
-      JoinRequest request, BooleanSupplier needsAnnouncement, StreamObserver<JoinResponse> answer) {
+      JoinRequest request,
+      BooleanSupplier needsAnnouncement,
+      JoinResponse welcome,
+      StreamObserver<JoinResponse> answer) {
     var running = replica.get();
     if (running == null) {
       refuse(answer, Status.UNAVAILABLE, "this node is not a member itself");
@@ -114,7 +118,7 @@ public final class JoinService {
             request.getFormat());
     var missing = missingVoter(known, peerUrls);
     if (missing.isPresent()) {
-      admit(missing.get(), known, false, answer);
+      admit(missing.get(), known, false, welcome, answer);
       return;
     }
     var change = MemberChangeChecks.limited(new MemberChange.Add(member), known, rules);
@@ -142,7 +146,7 @@ public final class JoinService {
                 CommandKind.MEMBER,
                 MemberChangeCodec.encode(change),
                 Runnable::run,
-                new Completion(JoinService.this, member.id(), answer));
+                new Completion(JoinService.this, member.id(), welcome, answer));
           }
 
           @Override
@@ -183,9 +187,13 @@ public final class JoinService {
   }
 
   private void admit(
-      Member member, ClusterState cluster, boolean promote, StreamObserver<JoinResponse> answer) {
+      Member member,
+      ClusterState cluster,
+      boolean promote,
+      JoinResponse welcome,
+      StreamObserver<JoinResponse> answer) {
     answer.onNext(
-        JoinResponse.newBuilder()
+        welcome.toBuilder()
             .setClusterId(cluster.id())
             .setMemberId(member.id())
             .setPromote(promote)
@@ -212,13 +220,16 @@ public final class JoinService {
 
   /** Answers the request to join with the outcome of the proposal. */
   private record Completion(
-      JoinService service, long unannounced, StreamObserver<JoinResponse> answer)
+      JoinService service,
+      long unannounced,
+      JoinResponse welcome,
+      StreamObserver<JoinResponse> answer)
       implements Replica.Completion {
     @Override
     public void done(Outcome outcome) {
       switch (outcome) {
         case Outcome.MemberDone(var member, var cluster) ->
-            service.admit(member, cluster, member.id() == unannounced, answer);
+            service.admit(member, cluster, member.id() == unannounced, welcome, answer);
         case Outcome.Failed(var error) -> refuse(answer, error);
         default -> throw new IllegalStateException("not the outcome of a join: " + outcome);
       }

@@ -158,7 +158,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
           try {
             new SnapshotSender(
                     () -> channel(target.address, snapshotLoops.next()),
-                    hello(message.to()),
+                    () -> delivery.proofs().sign(hello(message.to())),
                     message,
                     Path.of(snapshot.path()),
                     snapshotCheck,

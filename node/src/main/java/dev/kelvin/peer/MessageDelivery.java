@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  *
  * @param receiver returns null while this node is not a member
  */
-public record MessageDelivery(PeerGate gate, Supplier<Receiver> receiver) {
+public record MessageDelivery(PeerGate gate, MemberProofs proofs, Supplier<Receiver> receiver) {
   /**
    * Delivers the messages of a frame.
    *

@@ -28,6 +28,9 @@ public final class PeerCredentials {
   public static final Context.Key<PeerCredentials> OF_CALL =
       Context.keyWithDefault("credentials", NONE);
 
+  /** Whether that call has shown what it needs. Joins and questions for the status pass without. */
+  public static final Context.Key<Boolean> VOUCHED = Context.keyWithDefault("vouched", false);
+
   private static final Metadata.Key<String> HEADER =
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
   private static final String BASIC = "Basic ";
@@ -65,6 +68,11 @@ public final class PeerCredentials {
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java has SHA-256", e);
     }
+  }
+
+  /** As {@link #member}, for the frequent questions, which may go to a member's old address. */
+  public static PeerCredentials observer(ByteString secret) {
+    return of("Observer ", MemberProofs.hmac(secret.toByteArray(), "observer").toByteArray());
   }
 
   private static PeerCredentials of(String scheme, byte[] value) {

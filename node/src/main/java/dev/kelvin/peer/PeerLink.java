@@ -70,6 +70,10 @@ final class PeerLink {
   private volatile int format = MessageCodec.MIN_VERSION;
 
   private boolean closed;
+
+  /** Whether this attempt answers a challenge. The next one waits, whatever the answer is. */
+  private boolean challenged;
+
   private long backoffMillis = FIRST_BACKOFF_MILLIS;
 
   /**
@@ -215,7 +219,7 @@ final class PeerLink {
         },
         new Metadata());
     attempt.request(1);
-    attempt.sendMessage(Outgoing.newBuilder().setHello(hello).build());
+    attempt.sendMessage(Outgoing.newBuilder().setHello(delivery.proofs().sign(hello)).build());
   }
 
   private void welcome(ClientCall<Outgoing, Welcome> stream, Welcome message) {
@@ -294,6 +298,12 @@ final class PeerLink {
     }
     boolean used = stream() == opened;
     call = null;
+    if (opened == null && !challenged && delivery.proofs().learn(hello.getTo(), status)) {
+      challenged = true;
+      connect();
+      return;
+    }
+    challenged = false;
     opened = null;
     meter.sendFailed();
     if (stream() == null) {

@@ -65,7 +65,9 @@ public abstract class PeerService extends PeerGrpc.PeerImplBase {
     var remote = new PeerIdentity(hello.getClusterId(), hello.getFrom(), hello.getIncarnation());
     int format = Math.min(hello.getMaxFormat(), MessageCodec.MAX_VERSION);
     Status refusal = null;
-    var reason = delivery.gate().refuse(remote, hello.getTo());
+    // A member that was removed, or whose cluster was recovered, must learn that without a proof.
+    var reason =
+        delivery.gate().refuse(remote, hello.getTo()).or(() -> delivery.proofs().refuse(hello));
     if (reason.isPresent()) {
       refusal = reason.get();
     } else if (format < Math.max(hello.getMinFormat(), MessageCodec.MIN_VERSION)) {

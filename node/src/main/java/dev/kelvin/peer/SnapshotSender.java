@@ -69,7 +69,7 @@ final class SnapshotSender {
   }
 
   private final Supplier<ManagedChannel> connect;
-  private final Hello hello;
+  private final Supplier<Hello> hello;
   private final InstallSnapshot message;
   private final Path directory;
   private final FileCheck check;
@@ -91,7 +91,7 @@ final class SnapshotSender {
    */
   SnapshotSender(
       Supplier<ManagedChannel> connect,
-      Hello hello,
+      Supplier<Hello> hello,
       InstallSnapshot message,
       Path directory,
       FileCheck check,
@@ -168,7 +168,7 @@ final class SnapshotSender {
 
   private SnapshotHead head() {
     return SnapshotHead.newBuilder()
-        .setHello(hello)
+        .setHello(hello.get())
         .setMessage(MessageCodec.encode(MessageCodec.MIN_VERSION, List.of(new Consensus(message))))
         .setId(id)
         .addAllFiles(manifest.files())

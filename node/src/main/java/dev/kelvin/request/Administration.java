@@ -8,7 +8,6 @@ import dev.kelvin.proto.care.BootstrapRequest;
 import dev.kelvin.proto.care.DemoteRequest;
 import dev.kelvin.proto.care.JoinRequest;
 import dev.kelvin.proto.care.LeaveRequest;
-import dev.kelvin.proto.care.LogLevelRequest;
 import dev.kelvin.proto.care.PromoteRequest;
 import dev.kelvin.proto.care.RecoverRequest;
 import dev.kelvin.proto.care.RemoveRequest;
@@ -67,11 +66,8 @@ final class Administration {
           dev.kelvin.proto.etcdserverpb.StatusRequest _ ->
           Right.USER;
       case AlarmRequest alarm when alarm.getAction() == AlarmRequest.AlarmAction.GET -> Right.USER;
-      case AuthStatusRequest _, StatusRequest _, PingRequest _ -> Right.ANYBODY;
-      case LogLevelRequest log when log.getLevel().isEmpty() -> Right.ANYBODY;
-      // As with the streams of Raft, only TLS tells members from others here.
-      case AskRequest _ -> Right.ANYBODY;
-      case BootstrapRequest _, JoinRequest _ -> Right.FIRST_START;
+      case AuthStatusRequest _, PingRequest _ -> Right.ANYBODY;
+      case StatusRequest _, AskRequest _ -> Right.OBSERVER;
       case HashRequest _, ActivityRequest _ -> Right.MEMBER;
       // An operator of an earlier release needs this one to take an upgrade back.
       case TransferRequest _ -> Right.FORWARDING_MEMBER;

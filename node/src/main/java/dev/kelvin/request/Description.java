@@ -91,7 +91,7 @@ public record Description(
           of(
               Right.USER,
               changed.getQuestionsList().stream()
-                  .map(question -> get(request, question.getKey(), ONE))
+                  .map(question -> get(question, question.getKey(), ONE))
                   .toList());
       case SnapshotRequest _ -> prefix(Right.ROOT, Action.GET, request, ByteString.EMPTY);
       default -> Administration.describe(request);
@@ -192,5 +192,21 @@ public record Description(
       }
     }
     return compared + Math.max(onSuccess, onFailure);
+  }
+
+  /** Returns the oldest revision at which the request reads keys; 0 if it names none. */
+  public long oldestRevision() {
+    long oldest = 0;
+    for (var some : keys) {
+      long revision =
+          switch (some.part()) {
+            case RangeRequest range -> range.getRevision();
+            case FolderRequest folder -> folder.getRevision();
+            case ChangedRequest.Question question -> Math.max(1, question.getAfterRevision());
+            default -> 0;
+          };
+      oldest = revision > 0 && (oldest == 0 || revision < oldest) ? revision : oldest;
+    }
+    return oldest;
   }
 }

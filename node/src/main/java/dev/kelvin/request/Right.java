@@ -18,12 +18,15 @@ public enum Right {
   /** To have the role that the request names. */
   SAME_ROLE,
   ROOT,
+  /**
+   * On the peer port: to be a member that only asks, if all members are new enough to show that.
+   */
+  OBSERVER,
   /** On the peer port: to be a member. */
   MEMBER,
   /** On the peer port: to be a member, if all members are new enough to show that. */
   FORWARDING_MEMBER,
-  /** On the peer port: to be root, unless the node has its cluster already. */
-  FIRST_START,
+
   /** On the peer port: to read the node's data directory. */
   DATA_DIRECTORY
 }

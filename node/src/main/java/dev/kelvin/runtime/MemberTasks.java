@@ -116,7 +116,7 @@ final class MemberTasks implements AutoCloseable {
   private void register() {
     catchUp.check();
     registration.advance(caughtUpAgoMillis() >= 0);
-    secret.advance();
+    secret.advance(node.guardsPeers());
     if (caughtUpAgoMillis() >= 0) {
       gate.lock();
       if (serves()) {

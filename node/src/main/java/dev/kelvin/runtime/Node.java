@@ -27,6 +27,9 @@ public interface Node {
   /** Whether this node compacts the store by itself while it leads. */
   boolean compactsAutomatically();
 
+  /** Whether clients on other machines need a certificate. */
+  boolean demandsCertificates();
+
   /** 0 as long as the node belongs to no cluster. */
   long memberId();
 

@@ -12,6 +12,7 @@ import dev.kelvin.admin.SnapshotRestorer;
 import dev.kelvin.admin.StatusReport;
 import dev.kelvin.auth.PasswordHasher;
 import dev.kelvin.config.NodeConfig;
+import dev.kelvin.datadir.ClusterSecret;
 import dev.kelvin.datadir.DamageMark;
 import dev.kelvin.datadir.DataDirectory;
 import dev.kelvin.datadir.EtcdLockout;
@@ -21,12 +22,14 @@ import dev.kelvin.datadir.OwnerToken;
 import dev.kelvin.datadir.StartException;
 import dev.kelvin.datadir.Storage;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.format.Feature;
 import dev.kelvin.group.RaftGroup;
 import dev.kelvin.membership.Joiner;
 import dev.kelvin.membership.MemberChanges;
 import dev.kelvin.membership.MemberRegistration;
 import dev.kelvin.membership.PeerAdmission;
 import dev.kelvin.membership.Reconfiguration;
+import dev.kelvin.peer.MemberProofs;
 import dev.kelvin.peer.MessageDelivery;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerChannels;
@@ -72,7 +75,8 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
 
   private final AdminTasks tasks = new AdminTasks();
   private final PeerChannels channels = new PeerChannels(config.peerTls());
-  private final AdminClient others = new AdminClient(channels, loops, this::memberCredentials);
+  private final AdminClient others =
+      new AdminClient(channels, loops, this::memberCredentials, this::observerCredentials);
   private final Reconfiguration changes = new Reconfiguration(this::running, others, tasks.timer);
   private final Invitations invitations = new Invitations(this::cluster, others, tasks.timer);
   private final LeaderAddresses leaders =
@@ -139,8 +143,14 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
     survey = ClusterSurvey.ofStatus(others, this::cluster, report);
     activitySurvey = ClusterSurvey.ofActivity(others, this::cluster, report);
     var service = new AdminService(report, this::cluster, changes, admin, tasks.executor);
+    boolean certified = config.peerTls().admitsOnlyNodes();
+    var proofs =
+        new MemberProofs(
+            () -> group().map(RaftGroup::secret).orElse(ByteString.EMPTY),
+            () -> !certified && guardsPeers());
     this.delivery =
-        new MessageDelivery(new PeerAdmission(this::identity, this::cluster), this::replica);
+        new MessageDelivery(
+            new PeerAdmission(this::identity, this::cluster), proofs, this::replica);
     this.peerPort =
         new PeerServer(
             config.listenPeer(),
@@ -306,6 +316,10 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
           response.getMemberId(), response.getClusterId());
       directory.clear(incarnation());
       Storage.follow(directory, config.storage());
+      joinedGuarded = response.getDemandsProof();
+      if (!response.getSecret().isEmpty()) {
+        new ClusterSecret(directory, response.getClusterId()).accept(response.getSecret());
+      }
       enter(
           new Identity(
               incarnation(),
@@ -395,7 +409,8 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
    */
   public ByteString tokenSecret() {
     return group()
-        .filter(group -> MemberRegistration.allShareSecret(group.store().cluster()))
+        .filter(
+            group -> MemberRegistration.allHave(group.store().cluster(), Feature.CLUSTER_SECRET))
         .map(RaftGroup::secret)
         .orElse(ByteString.EMPTY);
   }

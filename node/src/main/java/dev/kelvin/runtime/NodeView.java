@@ -4,6 +4,7 @@ import dev.kelvin.admin.LeaderAddresses;
 import dev.kelvin.admin.ManagedNode;
 import dev.kelvin.auth.AuthState;
 import dev.kelvin.auth.PasswordHasher;
+import dev.kelvin.config.GuardSettings.Clients;
 import dev.kelvin.config.NodeConfig;
 import dev.kelvin.config.ReplicationSettings;
 import dev.kelvin.datadir.Identity;
@@ -12,6 +13,7 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.error.FileErrors;
 import dev.kelvin.format.Feature;
 import dev.kelvin.group.RaftGroup;
+import dev.kelvin.membership.MemberRegistration;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.membership.Reconfiguration;
 import dev.kelvin.peer.PeerCredentials;
@@ -38,6 +40,9 @@ abstract class NodeView implements Node, ManagedNode {
 
   /** After the start, only a thread that holds this object's lock writes the phase. */
   volatile Phase phase;
+
+  /** Whether the member that let this node in {@link #guardsPeers}. */
+  volatile boolean joinedGuarded;
 
   NodeView(NodeConfig config, Phase phase, PasswordHasher passwords) {
     rootHash =
@@ -96,6 +101,11 @@ abstract class NodeView implements Node, ManagedNode {
   }
 
   @Override
+  public boolean demandsCertificates() {
+    return config.guards().clients() == Clients.CERTIFIED;
+  }
+
+  @Override
   public Member founder() {
     return new Member(
         Ids.random(),
@@ -142,6 +152,28 @@ abstract class NodeView implements Node, ManagedNode {
     return group()
         .map(group -> PeerCredentials.member(group.secret()))
         .orElse(PeerCredentials.NONE);
+  }
+
+  PeerCredentials observerCredentials() {
+    return group().map(RaftGroup::observerCredentials).orElse(PeerCredentials.NONE);
+  }
+
+  /** Whether clients need more than the network, so that those of the peer port do, too. */
+  boolean isClosed() {
+    return !config.guards().peerOpen()
+        && (config.guards().clients() != Clients.ANYBODY || users().enabled());
+  }
+
+  /** Whether a running member tells members from strangers, which all members must be able to. */
+  boolean guardsPeers() {
+    if (group().isEmpty()) {
+      return false;
+    }
+    var cluster = cluster();
+    // A new member passes through the cluster's past, in which it was open.
+    return cluster.member(memberId()).filter(self -> self.incarnation() != 0).isPresent()
+        ? isClosed() && MemberRegistration.allHave(cluster, Feature.PEER_PROOFS)
+        : joinedGuarded && !config.guards().peerOpen();
   }
 
   AuthState users() {

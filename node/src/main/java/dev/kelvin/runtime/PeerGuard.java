@@ -3,6 +3,7 @@ package dev.kelvin.runtime;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.peer.DirectStreams;
 import dev.kelvin.peer.PeerCredentials;
+import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.peer.JoinRequest;
 import dev.kelvin.runtime.PeerRights.Level;
 import dev.kelvin.transport.PortTls;
@@ -25,8 +26,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class PeerGuard implements ServerInterceptor {
-  /** Whether the node that asks to join needs no announcement, because of what it has shown. */
-  static final Context.Key<Boolean> VOUCHED = Context.keyWithDefault("vouched", false);
 
   private static final int MAX_CHECKS = 256;
 
@@ -58,7 +57,7 @@ final class PeerGuard implements ServerInterceptor {
     private final PeerCredentials shown;
     private Level level = Level.OWNER;
     private Object request = new Object();
-    private boolean join;
+    private boolean optional;
     private List<X509Certificate> chain = List.of();
 
     Check(TracedCall<Q, ?> call, PeerCredentials shown, ServerCall.Listener<Q> service) {
@@ -76,8 +75,9 @@ final class PeerGuard implements ServerInterceptor {
 
     @Override
     public void onHalfClose() {
-      join = request instanceof JoinRequest;
-      level = join ? Level.MEMBER : rights.level(request);
+      // These services decide by themselves what a caller without a credential gets.
+      optional = request instanceof JoinRequest || request instanceof StatusRequest;
+      level = rights.level(request);
       if (rights.hasAtOnce(level, shown)) {
         proceed(true);
       } else if (checks.tryAcquire()) {
@@ -99,10 +99,10 @@ final class PeerGuard implements ServerInterceptor {
     }
 
     private void proceed(boolean allowed) {
-      call.begin(request, rights.user(shown), !allowed && !join && shown.user().isPresent());
-      if (allowed || join) {
+      call.begin(request, rights.user(shown), !allowed && !optional && shown.user().isPresent());
+      if (allowed || optional) {
         Context.current()
-            .withValues(VOUCHED, allowed, PeerCredentials.OF_CALL, shown)
+            .withValues(PeerCredentials.VOUCHED, allowed, PeerCredentials.OF_CALL, shown)
             .run(super::onHalfClose);
       } else {
         call.close(rights.refusal(level), new Metadata());

@@ -1,13 +1,16 @@
 package dev.kelvin.runtime;
 
 import com.google.protobuf.MessageLite;
+import dev.kelvin.admin.AdminService;
 import dev.kelvin.auth.PasswordHasher;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.format.Feature;
 import dev.kelvin.membership.MemberRegistration;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerCredentials;
+import dev.kelvin.proto.peer.JoinRequest;
 import dev.kelvin.request.Description;
 import dev.kelvin.request.Right;
 import dev.kelvin.store.model.Member;
@@ -23,14 +26,11 @@ final class PeerRights {
   /** Who may make a call while the port is locked. Each level includes those after it. */
   enum Level {
     EVERYBODY,
+    OBSERVER,
     MEMBER,
     ADMINISTRATOR,
     OWNER
   }
-
-  private static final String FOR_ADMINISTRATORS =
-      "kelvin: this node is locked; give --user with the role root and its password, a node's"
-          + " certificate, or --data-dir on the node's machine. A node with --peer-open asks for none";
 
   private final NodeView node;
   private final PasswordHasher passwords;
@@ -45,22 +45,24 @@ final class PeerRights {
   /** A node that cannot tell whether its cluster has authentication counts as locked. */
   boolean isLocked() {
     var state = node.state();
-    return !node.config.guards().peerOpen()
-        && (state == NodeState.STARTING
-            || state == NodeState.DAMAGED
-            || node.users().enabled()
-            || (node.group().isEmpty() && node.rootHash().isPresent()));
+    return node.isClosed()
+        || (!node.config.guards().peerOpen()
+            && (state == NodeState.STARTING
+                || state == NodeState.DAMAGED
+                || (node.group().isEmpty() && node.rootHash().isPresent())));
   }
 
   /** Returns who may make a request now. */
   Level level(Object request) {
+    if (request instanceof JoinRequest) {
+      return Level.MEMBER;
+    }
     var right =
         request instanceof MessageLite message ? Description.of(message).right() : Right.ROOT;
     var level =
         switch (right) {
           case ANYBODY -> Level.EVERYBODY;
-          // These change nothing at a member.
-          case FIRST_START -> node.identity().isMember() ? Level.EVERYBODY : Level.ADMINISTRATOR;
+          case OBSERVER -> node.guardsPeers() ? Level.OBSERVER : Level.EVERYBODY;
           case MEMBER -> Level.MEMBER;
           case FORWARDING_MEMBER -> ofMembers();
           case DATA_DIRECTORY -> Level.OWNER;
@@ -71,13 +73,16 @@ final class PeerRights {
 
   /** Members of earlier releases cannot show that they are members. */
   private Level ofMembers() {
-    return MemberRegistration.allShareSecret(node.cluster()) ? Level.MEMBER : Level.EVERYBODY;
+    return MemberRegistration.allHave(node.cluster(), Feature.CLUSTER_SECRET)
+        ? Level.MEMBER
+        : Level.EVERYBODY;
   }
 
   /** Whether a caller has a level, as far as this takes no time to tell. */
   boolean hasAtOnce(Level level, PeerCredentials shown) {
     return level == Level.EVERYBODY
-        || (level == Level.MEMBER && shown.match(node.memberCredentials()))
+        || (level == Level.OBSERVER && shown.match(node.observerCredentials()))
+        || (level.compareTo(Level.MEMBER) <= 0 && shown.match(node.memberCredentials()))
         || shown.match(owner);
   }
 
@@ -135,6 +140,6 @@ final class PeerRights {
     }
     return node.state() == NodeState.STARTING
         ? Status.UNAVAILABLE.withDescription(ApiError.STARTING.text())
-        : Status.PERMISSION_DENIED.withDescription(FOR_ADMINISTRATORS);
+        : Status.PERMISSION_DENIED.withDescription(AdminService.LOCKED);
   }
 }

@@ -10,6 +10,7 @@ import dev.kelvin.peer.DirectStreams;
 import dev.kelvin.peer.GrpcTransport;
 import dev.kelvin.peer.MessageDelivery;
 import dev.kelvin.peer.PeerAddress;
+import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.peer.PeerMeters;
 import dev.kelvin.peer.PeerService;
 import dev.kelvin.proto.peer.HashRequest;
@@ -77,9 +78,13 @@ final class PeerServer implements AutoCloseable {
             meters) {
           @Override
           public void join(JoinRequest request, StreamObserver<JoinResponse> answer) {
-            boolean vouched =
-                PeerGuard.VOUCHED.get() || rights.isInitialMember(request.getPeerUrlsList());
-            joins.join(request, () -> !vouched && rights.isLocked(), answer);
+            boolean vouched = PeerCredentials.VOUCHED.get();
+            boolean expected = vouched || rights.isInitialMember(request.getPeerUrlsList());
+            var welcome = JoinResponse.newBuilder().setDemandsProof(node.guardsPeers());
+            if (vouched && welcome.getDemandsProof()) {
+              node.group().map(RaftGroup::secret).ifPresent(welcome::setSecret);
+            }
+            joins.join(request, () -> !expected && rights.isLocked(), welcome.build(), answer);
           }
 
           @Override

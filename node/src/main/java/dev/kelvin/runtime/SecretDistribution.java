@@ -7,8 +7,8 @@ import dev.kelvin.group.RaftGroup;
 import dev.kelvin.proto.users.AuthCommand;
 import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.store.model.Member;
+import dev.kelvin.store.model.Standbys;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -30,10 +30,13 @@ final class SecretDistribution {
     this.group = group;
   }
 
-  void advance() {
+  /**
+   * @param guardsPeers whether members need the secret for each other, also without users
+   */
+  void advance(boolean guardsPeers) {
     var status = group.replica().status();
     var users = group.store().auth();
-    if (!users.enabled() || !status.membersSettled() || !proposal.isDone()) {
+    if (!(users.enabled() || guardsPeers) || !status.membersSettled() || !proposal.isDone()) {
       return;
     }
     var now =
@@ -53,10 +56,17 @@ final class SecretDistribution {
           AuthProposals.propose(group.replica(), Principal.NOBODY, entry)
               .thenAccept(
                   outcome -> {
-                    if (outcome.equals(Optional.of(ApiError.USER_EMPTY))) {
+                    if (outcome.filter(this::isOfStore).isPresent()) {
                       served = now;
                     }
                   });
     }
+  }
+
+  /** Whether a refusal shows that the entry was applied: with users, without, or at a standby. */
+  private boolean isOfStore(ApiError refusal) {
+    return refusal.equals(ApiError.USER_EMPTY)
+        || refusal.equals(ApiError.MALFORMED)
+        || refusal.equals(Standbys.refusal(group.store().journal()));
   }
 }

@@ -143,6 +143,14 @@ public final class PortTls implements AutoCloseable {
     return checksClients() && !isOfNode(files.contexts().shown().chain(), List.of());
   }
 
+  /** Whether this peer port takes connections only with the certificate of a node. */
+  public boolean admitsOnlyNodes() {
+    return checksClients()
+        && !settings.optional()
+        && settings.plain().isEmpty()
+        && !admitsApplications();
+  }
+
   /** The time at which the first certificate expires; empty without TLS. */
   public Optional<Instant> end() {
     return isOn() ? Optional.of(files.contexts().end()) : Optional.empty();

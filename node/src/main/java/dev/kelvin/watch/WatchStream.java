@@ -118,14 +118,14 @@ public final class WatchStream implements AutoCloseable {
    * @param limit gets the number of the tenant's watches, and returns a refusal or null
    * @return why there is no room for the watch; null if there is
    */
-  public ApiError tryCreate(WatchRequest request, IntFunction<ApiError> limit) {
+  public ApiError tryCreate(WatchRequest request, long firstRevision, IntFunction<ApiError> limit) {
     synchronized (watches.lock) {
       var refusal = limit.apply(share.watches);
       if (refusal == null && !share.fits(request)) {
         refusal = ApiError.TOO_MANY_REQUESTS;
       }
       if (refusal == null) {
-        create(request);
+        create(request, firstRevision);
       }
       return refusal;
     }
@@ -133,6 +133,11 @@ public final class WatchStream implements AutoCloseable {
 
   /** Creates a watch, or refuses the request and gives the reason. A closed stream ignores it. */
   public void create(WatchRequest request) {
+    create(request, 0);
+  }
+
+  /** For this client, the revisions before the first count as compacted. */
+  private void create(WatchRequest request, long firstRevision) {
     var range = KeyRange.of(request.key(), request.rangeEnd());
     synchronized (watches.lock) {
       if (closed) {
@@ -152,6 +157,9 @@ public final class WatchStream implements AutoCloseable {
         watchers.put(id, watcher);
         answer(() -> sink.created(id, now));
         watches.add(watcher);
+        if (request.start() > 0 && request.start() < firstRevision) {
+          compacted(watcher, now, firstRevision);
+        }
         if (asked != NOTHING) {
           // The answer is for all watches, and the new one begins after this revision.
           asked = now;

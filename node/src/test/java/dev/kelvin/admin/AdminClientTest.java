@@ -41,7 +41,11 @@ class AdminClientTest {
       var answers = new LinkedBlockingQueue<Optional<StatusResponse>>();
       var address = new PeerAddress("127.0.0.1", server.getPort());
       var client =
-          new AdminClient(new PeerChannels(PortTls.NONE), loops, () -> PeerCredentials.NONE);
+          new AdminClient(
+              new PeerChannels(PortTls.NONE),
+              loops,
+              () -> PeerCredentials.NONE,
+              () -> PeerCredentials.NONE);
       client.status(address, answers::add);
       assertEquals(Optional.empty(), answers.poll(10, TimeUnit.SECONDS));
     } finally {

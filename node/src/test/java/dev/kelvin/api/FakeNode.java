@@ -85,6 +85,11 @@ public final class FakeNode implements Node {
   }
 
   @Override
+  public boolean demandsCertificates() {
+    return false;
+  }
+
+  @Override
   public boolean compactsAutomatically() {
     return false;
   }

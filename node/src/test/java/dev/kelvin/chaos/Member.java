@@ -93,6 +93,7 @@ final class Member implements AutoCloseable {
   private void run(List<String> options) {
     var all = new ArrayList<>(SMALL_LOG);
     all.addAll(LOGINS);
+    all.add("--open");
     all.addAll(options);
     process.start(all.toArray(String[]::new));
   }

@@ -45,7 +45,7 @@ class NodeConfigTest {
         AutoCompaction.OFF,
         Optional.empty(),
         PortTls.NONE,
-        new GuardSettings("", false, Optional.empty()),
+        new GuardSettings("", GuardSettings.Clients.ANYBODY, false, false, Optional.empty()),
         new DamageSettings(Duration.ZERO, false));
   }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerChannels;
+import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.proto.lease.AskRequest;
 import dev.kelvin.proto.lease.AskResponse;
 import dev.kelvin.proto.lease.LeaseTimesGrpc;
@@ -70,6 +71,7 @@ class LeaseClientTest {
         new LeaseClient(
             () -> new ClusterState(7, List.of(leader), Set.of(), List.of()),
             _ -> Optional.of(new PeerAddress("127.0.0.1", server.getPort())),
+            () -> PeerCredentials.NONE,
             new PeerChannels(PortTls.NONE),
             loops,
             Runnable::run,
@@ -90,6 +92,7 @@ class LeaseClientTest {
         new LeaseClient(
             () -> new ClusterState(7, List.of(leader), Set.of(), List.of()),
             _ -> Optional.empty(),
+            () -> PeerCredentials.NONE,
             new PeerChannels(PortTls.NONE),
             null,
             Runnable::run,

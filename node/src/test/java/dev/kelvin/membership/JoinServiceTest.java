@@ -32,6 +32,7 @@ class JoinServiceTest {
         .join(
             JoinRequest.newBuilder().setIncarnation(2).addPeerUrls(peerUrl).build(),
             () -> false,
+            JoinResponse.getDefaultInstance(),
             new StreamObserver<>() {
               @Override
               public void onNext(JoinResponse value) {

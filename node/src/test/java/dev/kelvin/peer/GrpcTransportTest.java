@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.DelayProxy;
 import dev.kelvin.checker.process.FreePorts;
 import dev.kelvin.peer.PeerMessage.Consensus;
@@ -87,7 +88,9 @@ class GrpcTransportTest {
     Node(long member, GrpcInternals.Negotiator negotiator) throws IOException {
       this.member = member;
       var meters = new PeerMeters();
-      var delivery = new MessageDelivery(this, () -> this);
+      var delivery =
+          new MessageDelivery(
+              this, new MemberProofs(() -> ByteString.EMPTY, () -> false), () -> this);
       transport =
           new GrpcTransport(
               new PeerIdentity(CLUSTER, member, incarnation()),

@@ -197,7 +197,7 @@ class SnapshotTransferTest {
                 .usePlaintext()
                 .directExecutor()
                 .build(),
-        Hello.newBuilder().setClusterId(1).setFrom(1).setTo(2).setIncarnation(11).build(),
+        () -> Hello.newBuilder().setClusterId(1).setFrom(1).setTo(2).setIncarnation(11).build(),
         new InstallSnapshot(1, 2, TERM, META),
         source,
         _ -> {},

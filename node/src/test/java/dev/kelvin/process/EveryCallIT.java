@@ -1,6 +1,7 @@
 package dev.kelvin.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
@@ -10,8 +11,14 @@ import com.google.protobuf.util.JsonFormat;
 import dev.kelvin.api.rest.GatewayMethods;
 import dev.kelvin.checker.process.FreePorts;
 import dev.kelvin.checker.process.NodeProcess;
+import dev.kelvin.checker.process.Place;
+import dev.kelvin.checker.process.TestCa;
+import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
+import dev.kelvin.proto.peer.Hello;
+import dev.kelvin.proto.peer.Outgoing;
+import dev.kelvin.proto.peer.SnapshotPart;
 import grpc.health.v1.HealthGrpc;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -20,6 +27,8 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -48,6 +57,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Makes every call on every port of a locked node, as nobody and as an application that has no
@@ -81,16 +92,15 @@ class EveryCallIT {
       History/Versions History/Snapshot History/Hold History/Changes History/Digest Migration/Status Migration/Replay
       Standby/Status Standby/Demote Standby/Promote Standby/Fence Standby/Replay Standby/Install Standby/Report""");
 
-  /** Bootstrap and Join change nothing at a member. Only TLS guards the last three. */
+  /** The status is brief, and tells only health and version. */
   private static final Map<String, Rule> PEER_PORT =
       rules(
-          """
-      Care/Status Care/Bootstrap Care/Join Peer/Ping
-      Peer/Messages Peer/SendSnapshot LeaseTimes/Ask""",
+          "Care/Status Peer/Ping",
           "",
           """
-      Care/Add Care/Promote Care/Remove Care/Update Care/Transfer Care/Leave Care/SetAside
-      Care/Recover Care/LogLevel Care/ResetRoot Care/SwitchFormat Care/Demote Care/Activity Peer/Join Peer/Hash""");
+          Care/Add Care/Promote Care/Remove Care/Update Care/Transfer Care/Leave Care/SetAside Care/Recover
+          Care/LogLevel Care/ResetRoot Care/SwitchFormat Care/Demote Care/Activity Care/Bootstrap Care/Join
+          Peer/Join Peer/Hash Peer/Messages Peer/SendSnapshot LeaseTimes/Ask""");
 
   private static final Map<String, Rule> HTTP_API =
       rules(
@@ -107,7 +117,8 @@ class EveryCallIT {
        "level": "info", "routing": {"forwarded": true}}""";
 
   private static final Pattern REFUSAL =
-      Pattern.compile("user name is empty|permission denied|PERMISSION_DENIED|^40[13] ");
+      Pattern.compile(
+          "user name is empty|permission denied|PERMISSION_DENIED|prove to be a member|^40[13] ");
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private static final int CACHE_PORT = FreePorts.take();
@@ -195,15 +206,31 @@ class EveryCallIT {
     return methods;
   }
 
-  private static Message request(MethodDescriptor<?, ?> method) throws IOException {
+  private static Message request(NodeProcess addressee, MethodDescriptor<?, ?> method)
+      throws IOException {
     var request = ((Message) method.parseRequest(InputStream.nullInputStream())).toBuilder();
     JsonFormat.parser().ignoringUnknownFields().merge(FIELDS, request);
+    // A stranger finds all that a Hello needs in the brief status.
+    var status = addressee.care().status(StatusRequest.getDefaultInstance());
+    var hello =
+        Hello.newBuilder()
+            .setClusterId(status.getClusterId())
+            .setTo(status.getMemberId())
+            .setFrom(1)
+            .setMinFormat(1)
+            .setMaxFormat(1);
+    switch (request) {
+      case Outgoing.Builder stream -> stream.setHello(hello);
+      case SnapshotPart.Builder stream -> stream.getHeadBuilder().setHello(hello);
+      default -> {}
+    }
     return request.build();
   }
 
   /** Returns the first message or the status. */
   private static <Q, A> String call(
-      Channel channel, MethodDescriptor<Q, A> method, String authorization) throws Exception {
+      NodeProcess addressee, Channel channel, MethodDescriptor<Q, A> method, String authorization)
+      throws Exception {
     var answer = new CompletableFuture<String>();
     var call = channel.newCall(method, CallOptions.DEFAULT);
     call.start(
@@ -220,7 +247,7 @@ class EveryCallIT {
         },
         Logins.headers(authorization));
     call.request(1);
-    call.sendMessage(method.parseRequest(request(method).toByteString().newInput()));
+    call.sendMessage(method.parseRequest(request(addressee, method).toByteString().newInput()));
     if (method.getType().clientSendsOneMessage()) {
       call.halfClose();
     }
@@ -229,12 +256,15 @@ class EveryCallIT {
     return text;
   }
 
-  private static Map<String, Rule> walk(Channel port, String application) throws Exception {
+  private static Map<String, Rule> walk(NodeProcess addressee, Channel port, String application)
+      throws Exception {
     var found = new TreeMap<String, Rule>();
     for (var method : methods().entrySet()) {
-      var anonymous = call(port, method.getValue(), "");
+      var anonymous = call(addressee, port, method.getValue(), "");
       if (!anonymous.contains("UNIMPLEMENTED")) {
-        found.put(method.getKey(), rule(anonymous, call(port, method.getValue(), application)));
+        found.put(
+            method.getKey(),
+            rule(anonymous, call(addressee, port, method.getValue(), application)));
       }
     }
     return found;
@@ -242,7 +272,7 @@ class EveryCallIT {
 
   @Test
   void theClientPort() throws Exception {
-    assertEquals(CLIENT_PORT, walk(node.kv().getChannel(), token));
+    assertEquals(CLIENT_PORT, walk(node, node.kv().getChannel(), token));
   }
 
   @Test
@@ -250,7 +280,90 @@ class EveryCallIT {
     var application =
         "Basic "
             + Base64.getEncoder().encodeToString("app:pencil".getBytes(StandardCharsets.UTF_8));
-    assertEquals(PEER_PORT, walk(node.care().getChannel(), application));
+    assertEquals(PEER_PORT, walk(node, node.care().getChannel(), application));
+    var status = node.care().status(StatusRequest.getDefaultInstance());
+    assertTrue(
+        status.getBrief() && status.getMembersCount() == 0 && status.getIncarnation() == 0,
+        status::toString);
+  }
+
+  /** The ways to close a cluster without users. Its peer port has no TLS. */
+  @ParameterizedTest
+  @ValueSource(strings = {"server", "etcd"})
+  void withClientCertificatesNoPortAnswersAStranger(String program) throws Exception {
+    var ca = new TestCa(Files.createDirectory(dir.resolve(program + "-ca")), "ca");
+    var options = new ArrayList<>(ca.serverOptions(ca.issue("node")).subList(0, 3));
+    int cache = FreePorts.take();
+    int json = FreePorts.take();
+    var place =
+        Place.onLoopback()
+            .startedBy(
+                List.of(
+                    "env",
+                    "KELVIN_LISTEN_CACHE=127.0.0.1:" + cache,
+                    "KELVIN_LISTEN_JSON=127.0.0.1:" + json));
+    try (var closed = new NodeProcess(dir, program, place)) {
+      if (program.equals("etcd")) {
+        closed.runs(asEtcd(closed));
+      } else {
+        options.add("--bootstrap");
+      }
+      closed.start(options.toArray(String[]::new)).awaitReady();
+      assertEquals(PEER_PORT, walk(closed, closed.care().getChannel(), ""));
+
+      var tls = GrpcSslContexts.forClient().trustManager(ca.file().toFile()).build();
+      var withTls =
+          NettyChannelBuilder.forAddress("127.0.0.1", place.clientPort()).sslContext(tls).build();
+      for (var method : methods().entrySet()) {
+        for (var channel : List.of(closed.kv().getChannel(), withTls)) {
+          var answer = call(closed, channel, method.getValue(), "");
+          assertTrue(answer.contains("code=UNAVAILABLE"), method.getKey() + ": " + answer);
+        }
+      }
+      withTls.shutdownNow();
+      for (var route : GatewayMethods.BY_PATH.keySet()) {
+        assertTrue(
+            http(place.httpPort(), "post", "/v3/" + route, "{}", "").startsWith("403 "), route);
+      }
+      for (var route : HTTP_API.entrySet()) {
+        var parts = route.getKey().replaceFirst("\\{.*", "k").split("(?=/)", 2);
+        assertEquals(
+            route.getValue() != Rule.EVERYBODY || parts[1].equals("/openapi"),
+            http(place.httpPort(), parts[0], parts[1], "", "").startsWith("403 "),
+            route.getKey());
+      }
+      closed.connectWith(ca.client(ca.issueFor("app")));
+      closed
+          .kv()
+          .put(
+              PutRequest.newBuilder()
+                  .setKey(ByteString.copyFromUtf8("k"))
+                  .setValue(ByteString.copyFromUtf8("hidden"))
+                  .build());
+      assertFalse(exchange(cache, "\2\1\0\0\0k").contains("hidden"));
+      assertFalse(exchange(json, "{\"op\":\"get\",\"key\":\"k\"}\n").contains("hidden"));
+    }
+  }
+
+  /** Returns a launcher that starts the node with etcd's flags. The options for TLS come last. */
+  private static Path asEtcd(NodeProcess node) throws IOException {
+    var script =
+        Files.writeString(
+            dir.resolve("etcd.sh"),
+            """
+            #!/bin/sh
+            shift 11
+            exec '%s' etcd --data-dir='%s' --listen-client-urls=https://%s --listen-peer-urls=http://%s \\
+              --listen-client-http-urls=http://%s --client-cert-auth "$@"
+            """
+                .formatted(
+                    NodeProcess.KELVIN,
+                    dir.resolve("etcd"),
+                    node.clientAddress(),
+                    node.peerAddress(),
+                    node.httpAddress()));
+    assertTrue(script.toFile().setExecutable(true));
+    return script;
   }
 
   /** Returns the status and the first line. */
@@ -293,7 +406,7 @@ class EveryCallIT {
           CLIENT_PORT.get(name),
           "post",
           "/v3/" + route.getKey(),
-          JsonFormat.printer().print(request(methods.get(name))));
+          JsonFormat.printer().print(request(node, methods.get(name))));
     }
   }
 

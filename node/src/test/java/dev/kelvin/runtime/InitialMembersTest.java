@@ -65,7 +65,7 @@ class InitialMembersTest {
         valid.autoCompaction(),
         Optional.empty(),
         valid.peerTls(),
-        new GuardSettings("", false, Optional.empty()),
+        new GuardSettings("", GuardSettings.Clients.ANYBODY, false, false, Optional.empty()),
         new DamageSettings(Duration.ZERO, false));
   }
 

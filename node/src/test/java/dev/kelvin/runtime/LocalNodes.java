@@ -54,7 +54,7 @@ final class LocalNodes implements AutoCloseable {
             valid.autoCompaction(),
             Optional.empty(),
             valid.peerTls(),
-            new GuardSettings("", false, Optional.empty()),
+            new GuardSettings("", GuardSettings.Clients.ANYBODY, false, false, Optional.empty()),
             new DamageSettings(Duration.ZERO, false)));
   }
 

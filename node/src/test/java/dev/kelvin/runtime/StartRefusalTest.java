@@ -113,7 +113,7 @@ public class StartRefusalTest {
         AutoCompaction.OFF,
         Optional.empty(),
         PortTls.NONE,
-        new GuardSettings("", false, Optional.empty()),
+        new GuardSettings("", GuardSettings.Clients.ANYBODY, false, false, Optional.empty()),
         new DamageSettings(Duration.ZERO, false));
   }
 

@@ -109,7 +109,7 @@ class CatalogTest {
           ask(
               asked,
               UsageReport.class,
-              catalog -> catalog.usage(request.build(), readable, 20_000)));
+              catalog -> catalog.usage(request.build(), readable, 0, 20_000)));
       request.setFrom(steps.getLast().getNext());
     } while (steps.getLast().hasNext());
     return steps;
@@ -307,12 +307,12 @@ class CatalogTest {
     var request = UsageRequest.newBuilder().setFrom(cursor).build();
     assertEquals(
         1,
-        ask(feed, UsageReport.class, catalog -> catalog.usage(request, KeyRanges.ALL, 0))
+        ask(feed, UsageReport.class, catalog -> catalog.usage(request, KeyRanges.ALL, 0, 0))
             .getTotal()
             .getVersions());
     assertEquals(
         0,
-        ask(feed, UsageReport.class, catalog -> catalog.usage(request, TENANT, 0))
+        ask(feed, UsageReport.class, catalog -> catalog.usage(request, TENANT, 0, 0))
             .getTotal()
             .getVersions());
   }

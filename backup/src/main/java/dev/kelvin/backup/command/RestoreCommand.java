@@ -8,6 +8,7 @@ import dev.kelvin.backup.Reason;
 import dev.kelvin.backup.repository.Losses;
 import dev.kelvin.backup.repository.Point;
 import dev.kelvin.backup.repository.Timeline;
+import dev.kelvin.backup.restore.Guards;
 import dev.kelvin.backup.restore.Restore;
 import dev.kelvin.backup.restore.RestoredStore;
 import dev.kelvin.backup.restore.StoreCursor;
@@ -166,7 +167,11 @@ final class RestoreCommand {
     }
     var prefixRestore = new PrefixRestore(context.given(), context.session());
     var all = context.select(context.repository().timelines());
-    var timeline = timelineForCluster(all);
+    var running = new Cluster(context.session().client()).status();
+    var timeline = timelineForCluster(all, Timeline.idOf(running.getClusterId()));
+    if (!timeline.id().equals(Timeline.idOf(running.getClusterId()))) {
+      new Guards(context.repository()).require(timeline, running, false);
+    }
     try (var store = restoreOrNameOthers(timeline, all)) {
       var point = store.point();
       context.output().note("read " + point + " from timeline " + timeline.id());
@@ -180,8 +185,7 @@ final class RestoreCommand {
   }
 
   /** The keys of another cluster are written only on request. */
-  private Timeline timelineForCluster(List<Timeline> all) {
-    var running = Timeline.idOf(new Cluster(context.session().client()).status().getClusterId());
+  private Timeline timelineForCluster(List<Timeline> all, String running) {
     var id = context.options().text("--timeline").orElse(running);
     return all.stream()
         .filter(timeline -> timeline.id().equals(id))

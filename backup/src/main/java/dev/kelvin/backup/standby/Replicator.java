@@ -11,6 +11,7 @@ import dev.kelvin.backup.repository.BackupObject;
 import dev.kelvin.backup.repository.Marks;
 import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.backup.repository.Timeline;
+import dev.kelvin.backup.restore.Guards;
 import dev.kelvin.cli.Bytes;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.ServerException;
@@ -62,6 +63,7 @@ final class Replicator {
   private final Consumer<String> log;
   private final ChangeFeed feed;
   private final DigestCheck digests;
+  private final Guards guards;
 
   private TimelineSurvey survey = new TimelineSurvey(Timeline.of("", List.of()), Optional.empty());
   private Instant nextSurvey = Instant.MIN;
@@ -86,6 +88,7 @@ final class Replicator {
     this.scope = scope;
     this.log = log;
     feed = new ChangeFeed(repository, client);
+    guards = new Guards(repository);
     digests = new DigestCheck(repository, clients, log);
   }
 
@@ -127,6 +130,7 @@ final class Replicator {
 
   private boolean advance(Standing standby) throws IOException {
     var timeline = list(standby);
+    guards.require(timeline, standby.status().getHistory(), true);
     if (!standby.hasData() || !timeline.id().equals(standby.timeline())) {
       copy(standby, timeline, usable(standby, timeline));
       return false;

@@ -53,6 +53,7 @@ public final class Cluster implements AutoCloseable {
 
   private final Client client;
   private long snapshotsReceived;
+  private long processId;
 
   public Cluster(Client client) {
     this.client = client;
@@ -160,9 +161,11 @@ public final class Cluster implements AutoCloseable {
   }
 
   ChangesResponse changes(long clusterId, JournalPosition after) {
-    return client.call(
-        HistoryMethods.CHANGES,
-        ChangesRequest.newBuilder().setClusterId(clusterId).setAfter(after).build());
+    var request =
+        ChangesRequest.newBuilder().setClusterId(clusterId).setAfter(after).setProcessId(processId);
+    var page = client.call(HistoryMethods.CHANGES, request.build());
+    processId = page.getProcessId();
+    return page;
   }
 
   long snapshotsReceived() {
@@ -222,7 +225,7 @@ public final class Cluster implements AutoCloseable {
     if (isBefore(state.getNow().getPosition(), least.getNow().getPosition())) {
       throw noSnapshot("is behind the leader");
     }
-    return new Download(state, receivedMillis);
+    return new Download(state.toBuilder().setGuard(least.getGuard()).build(), receivedMillis);
   }
 
   private @Nullable SnapshotPart next(Exchange<?, SnapshotPart> exchange) {

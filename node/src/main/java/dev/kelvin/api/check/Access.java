@@ -9,6 +9,7 @@ import dev.kelvin.login.Authenticator;
 import dev.kelvin.login.Caller;
 import dev.kelvin.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
+import dev.kelvin.proto.history.Guard;
 import dev.kelvin.request.Description;
 import dev.kelvin.runtime.LocalMember;
 import dev.kelvin.runtime.Node;
@@ -37,6 +38,20 @@ public final class Access {
   /** Whether authentication is on. While it is off, everybody may do everything. */
   public boolean isOn() {
     return state().enabled();
+  }
+
+  public Guard guard() {
+    if (isOn()) {
+      return Guard.USERS;
+    }
+    return node.demandsCertificates() ? Guard.CERTIFICATES : Guard.UNGUARDED;
+  }
+
+  /** Returns the first revision that a client may read. Earlier ones are from before its tenant. */
+  public long firstRevision(Caller caller) {
+    var reader = node.member().map(LocalMember::reader).orElse(null);
+    var tenant = reader == null ? null : reader.tenants().ofUser(state(), user(caller));
+    return tenant == null ? 0 : tenant.row().getTenant().getFirstRevision();
   }
 
   /** Tells who clients are. */
@@ -86,7 +101,12 @@ public final class Access {
 
   /** The same for a request that is described already. */
   public ApiError refusal(Description request, Caller caller) {
-    return isOn() ? rights(caller).request(request) : null;
+    if (!isOn()) {
+      return null;
+    }
+    var refusal = rights(caller).request(request);
+    long oldest = refusal == null ? request.oldestRevision() : 0;
+    return oldest > 0 && oldest < firstRevision(caller) ? ApiError.COMPACTED : refusal;
   }
 
   /**

@@ -213,8 +213,9 @@ public class WatchRoutes {
     var watch = wanted.watch;
     var member = member();
     var reader = member.reader();
-    long compacted =
-        RevisionSkips.of(reader.journal()).endOf(Math.max(watch.start(), reader.compactRevision()));
+    var share = requests.shares().of(wanted.caller);
+    long kept = Math.max(reader.compactRevision(), share.firstWatchedRevision());
+    long compacted = RevisionSkips.of(reader.journal()).endOf(Math.max(watch.start(), kept));
     if (watch.start() > 0 && watch.start() < compacted) {
       throw new Problem(410, EventStream.COMPACTED)
           .with("compactRevision", compacted)
@@ -224,7 +225,6 @@ public class WatchRoutes {
     if (stopping) {
       throw Problem.of(ApiError.STOPPED).exception();
     }
-    var share = requests.shares().of(wanted.caller);
     var full = share.watchRefusal(member.watches().watchers(share.tenant()));
     if (full != null) {
       throw Problem.of(full).exception();

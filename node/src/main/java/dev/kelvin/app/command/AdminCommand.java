@@ -2,6 +2,7 @@ package dev.kelvin.app.command;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
+import dev.kelvin.admin.AdminService;
 import dev.kelvin.app.options.Address;
 import dev.kelvin.app.options.LoginOptionParser;
 import dev.kelvin.app.options.OptionParser;
@@ -257,7 +258,7 @@ final class AdminCommand {
         }
       }
       case BOOTSTRAP -> {
-        var found = node.status(StatusRequest.getDefaultInstance());
+        var found = status(node);
         // A node that is alone in its cluster has created it already, for example at its start.
         boolean created = found.getMembersCount() == 1;
         var status =
@@ -269,7 +270,7 @@ final class AdminCommand {
         // The founder counts as a learner until it has applied its first entry.
         while (status.getState() == State.LEARNER) {
           LockSupport.parkNanos(POLL_NANOS);
-          status = node.status(StatusRequest.getDefaultInstance());
+          status = status(node);
         }
         show(status);
       }
@@ -302,12 +303,20 @@ final class AdminCommand {
     }
   }
 
+  private static StatusResponse status(CareBlockingStub node) {
+    var status = node.status(StatusRequest.getDefaultInstance());
+    if (status.getBrief()) {
+      throw Status.PERMISSION_DENIED.withDescription(AdminService.LOCKED).asRuntimeException();
+    }
+    return status;
+  }
+
   private static int format(CareBlockingStub node, List<String> parameters) {
     var wanted =
         parameters.stream()
             .map(text -> new OptionSources.Value(text, "NUMBER").parse(OptionParser::clusterFormat))
             .findFirst();
-    var status = node.status(StatusRequest.getDefaultInstance());
+    var status = status(node);
     if (status.getMembersCount() == 0) {
       throw Status.FAILED_PRECONDITION
           .withDescription("no member runs on this node")
@@ -329,7 +338,7 @@ final class AdminCommand {
   }
 
   private StatusResponse recover(CareBlockingStub node, long member, long bump) {
-    var found = node.status(StatusRequest.getDefaultInstance());
+    var found = status(node);
     if (bump > found.getMaxRecoveryBump()) {
       throw new UsageException(
           "the node's version has no " + BUMP.name() + "; upgrade it, or leave the option out");
@@ -374,6 +383,10 @@ final class AdminCommand {
   private void show(StatusResponse status) {
     out.printf("state        %s%n", status.getState());
     out.printf("name         %s%n", status.getName());
+    if (status.getBrief()) {
+      console.say("the rest needs --user, --cert, --peer-token-file or --data-dir");
+      return;
+    }
     out.printf("incarnation  %016x%n", status.getIncarnation());
     if (!status.getRestoreRefusal().isEmpty()) {
       out.printf("not founded  %s%n", status.getRestoreRefusal());

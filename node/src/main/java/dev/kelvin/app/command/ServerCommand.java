@@ -1,5 +1,6 @@
 package dev.kelvin.app.command;
 
+import dev.kelvin.app.options.Exposure;
 import dev.kelvin.app.options.OptionParser;
 import dev.kelvin.app.options.OptionSources;
 import dev.kelvin.app.options.ServerOption;
@@ -56,7 +57,8 @@ final class ServerCommand {
       }
     }
     var file = given.has(CONFIG.name()) ? Path.of(given.text(CONFIG.name())) : null;
-    return ParsedCommandLine.run(
-        OptionParser.parse(OptionSources.merge(values, console.environment(), file)), () -> {});
+    var options = OptionParser.parse(OptionSources.merge(values, console.environment(), file));
+    Exposure.check(options);
+    return ParsedCommandLine.run(options, () -> {});
   }
 }

@@ -218,7 +218,6 @@ public enum EtcdFlag {
   boolean isHarmless(String value) {
     return value.isEmpty()
         || switch (this) {
-          case CLIENT_CERT_AUTH -> false;
           case PRE_VOTE, INITIAL_ELECTION_TICK_ADVANCE -> value.equals("true");
           case SOCKET_REUSE_ADDRESS -> true;
           case LOGGER -> value.equals("zap");

@@ -95,6 +95,7 @@ public final class EtcdTranslation {
     defaults.put(ServerOption.DATA_DIR, value(data.toString()));
     defaults.put(ServerOption.LISTEN_HTTP, value("127.0.0.1:0"));
     defaults.put(ServerOption.HTTP_METRICS_ONLY, value(Boolean.toString(metricsOnly)));
+    defaults.put(ServerOption.CLIENT_CERT_AUTH, value("false"));
     defaults.put(ServerOption.BUMP_REVISION, value("0"));
     defaults.put(ServerOption.AUTO_COMPACTION_RETENTION, value("0"));
     defaults.put(ServerOption.LOG_FORMAT, value("etcd"));

@@ -5,13 +5,18 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +34,9 @@ final class LogFile extends OutputStream {
   private final LogTarget.Rotation rotation;
   private final OutputStream console;
   private final boolean echo;
+
+  /** A rotation hands it on to the next file. */
+  private Set<PosixFilePermission> mode = PosixFilePermissions.fromString("rw-------");
 
   /** Null until a named pipe is opened, which waits for its reader. */
   private @Nullable FileOutputStream file;
@@ -50,9 +58,21 @@ final class LogFile extends OutputStream {
 
   private FileOutputStream open() throws IOException {
     if (file == null) {
-      file = new FileOutputStream(path.toFile(), true);
+      file = append();
     }
     return file;
+  }
+
+  /** Lines name keys, users and addresses. A file that exists keeps the mode that it was given. */
+  private FileOutputStream append() throws IOException {
+    if (Files.notExists(path, LinkOption.NOFOLLOW_LINKS)) {
+      Files.newByteChannel(
+              path,
+              Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+              PosixFilePermissions.asFileAttribute(mode))
+          .close();
+    }
+    return new FileOutputStream(path.toFile(), true);
   }
 
   @Override
@@ -83,10 +103,11 @@ final class LogFile extends OutputStream {
     var ending = name.substring(dot);
     var now = Instant.now();
     if (Files.exists(path)) {
+      mode = Files.getPosixFilePermissions(path);
       Files.move(path, path.resolveSibling(stem + TIME.format(now) + ending));
     }
     var full = open();
-    file = new FileOutputStream(path.toFile(), true);
+    file = append();
     full.close();
     var rotated =
         Pattern.compile(Pattern.quote(stem) + "-[0-9-]{10}T[0-9.-]{12}" + Pattern.quote(ending));

@@ -82,9 +82,12 @@ public final class LoginOptionParser {
     return Integer.parseInt(text);
   }
 
-  static GuardSettings guards(OptionParser options) {
+  static GuardSettings guards(OptionParser options, Exposure exposure) {
+    boolean open = options.get(ServerOption.OPEN, OptionParser::bool);
     return new GuardSettings(
         rootPassword(options),
+        exposure.clients(open),
+        open,
         options.get(ServerOption.PEER_OPEN, OptionParser::bool),
         options.get(ServerOption.PEER_TOKEN_FILE, OptionParser::optionalPath));
   }

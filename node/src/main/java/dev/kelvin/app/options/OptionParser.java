@@ -86,6 +86,7 @@ public final class OptionParser {
               + spelling(bootstrap ? ServerOption.BOOTSTRAP : ServerOption.JOIN)
               + " out");
     }
+    boolean httpMetricsOnly = get(ServerOption.HTTP_METRICS_ONLY, OptionParser::bool);
     var sizes = new StorageOptionParser(this);
     var compaction = autoCompaction();
     var storage = sizes.parse(memory(), !compaction.keepsAll());
@@ -96,7 +97,7 @@ public final class OptionParser {
             get(ServerOption.MEMBER_FOLDER, OptionParser::bool),
             get(ServerOption.ETCD_WAL_DIR, OptionParser::optionalPath)),
         listenAddresses,
-        get(ServerOption.HTTP_METRICS_ONLY, OptionParser::bool),
+        httpMetricsOnly,
         get(ServerOption.METRICS_TOKEN_FILE, OptionParser::optionalPath),
         get(ServerOption.ENABLE_GRPC_GATEWAY, OptionParser::bool),
         get(ServerOption.CONSOLE, OptionParser::bool),
@@ -123,7 +124,7 @@ public final class OptionParser {
         clientTls,
         peerTls,
         LoginOptionParser.parse(this),
-        LoginOptionParser.guards(this),
+        LoginOptionParser.guards(this, new Exposure(listenAddresses, httpMetricsOnly, clientTls)),
         new DamageSettings(
             get(ServerOption.CORRUPT_CHECK_TIME, OptionParser::checkInterval),
             get(ServerOption.WAIT_WHEN_DAMAGED, OptionParser::bool)),

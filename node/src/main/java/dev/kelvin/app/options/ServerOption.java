@@ -76,7 +76,8 @@ public enum ServerOption {
       "host-whitelist",
       "HOST,...",
       "",
-      "Without TLS, serve keys over HTTP only for these host names. Default: for all."),
+      "Without TLS, serve keys over HTTP only for these host names, or * for all. Default: with users"
+          + " all, and otherwise those that no web page can have."),
   GRPC_KEEPALIVE_MIN_TIME(
       "grpc-keepalive-min-time",
       "DURATION",
@@ -390,11 +391,16 @@ public enum ServerOption {
       "FILE",
       "",
       "File with a secret that counts as a member's certificate for joins and kelvin admin."),
+  OPEN(
+      "open",
+      "BOOLEAN",
+      "false",
+      "Let a new member listen beyond loopback without a root password or client certificates."),
   PEER_OPEN(
       "peer-open",
       "BOOLEAN",
       "false",
-      "Let everybody join and use kelvin admin, although authentication is enabled."),
+      "Let everybody join and use kelvin admin, although clients need a credential."),
   CACHE_USER(
       "cache-user",
       "NAME",

@@ -104,7 +104,8 @@ public final class CatalogRows implements Catalog {
   }
 
   @Override
-  public Outcome usage(UsageRequest request, KeyRanges readable, long nowMillis) {
+  public Outcome usage(
+      UsageRequest request, KeyRanges readable, long firstRevision, long nowMillis) {
     var cursor = request.getFrom();
     if (request.getPrefix().size() > Folder.NAME_BYTES) {
       return invalid("the prefix must not be longer than " + Folder.NAME_BYTES + " bytes");
@@ -117,8 +118,8 @@ public final class CatalogRows implements Catalog {
       var before =
           request.hasFrom()
               ? parser.parseFrom(cursor.getReport())
-              : emptyReport(request, readable, nowMillis);
-      var report = new UsageStep(source, readable, before, cursor).run();
+              : emptyReport(request, readable, firstRevision, nowMillis);
+      var report = new UsageStep(source, readable, firstRevision, before, cursor).run();
       var descent = new UsageDescent(source, readable);
       var outer = parser.parseFrom(cursor.getOuterReport());
       if (outer.getChildrenCount() > 0) {
@@ -131,10 +132,14 @@ public final class CatalogRows implements Catalog {
     }
   }
 
-  private UsageReport emptyReport(UsageRequest request, KeyRanges readable, long nowMillis) {
+  private UsageReport emptyReport(
+      UsageRequest request, KeyRanges readable, long firstRevision, long nowMillis) {
     var report =
         UsageReport.newBuilder()
-            .setPrefix(UsageStep.commonFolder(source, new Folder(request.getPrefix(), readable)));
+            .setPrefix(
+                firstRevision > source.compact() && firstRevision > 0
+                    ? request.getPrefix()
+                    : UsageStep.commonFolder(source, new Folder(request.getPrefix(), readable)));
     long recentMillis = TimeUnit.SECONDS.toMillis(request.getRecentSeconds());
     if (recentMillis > 0
         && new JournalRows(source).revisionAt(nowMillis - recentMillis)

@@ -19,11 +19,19 @@ final class UsageStep {
 
   private final DatabaseSource source;
   private final Folder folder;
+  private final long firstRevision;
   private final UsageCursor cursor;
   private final UsageSums sums;
   private long bytes;
 
-  UsageStep(DatabaseSource source, KeyRanges readable, UsageReport before, UsageCursor cursor) {
+  /** It counts no version up to the first revision, which is 0 for most users. */
+  UsageStep(
+      DatabaseSource source,
+      KeyRanges readable,
+      long firstRevision,
+      UsageReport before,
+      UsageCursor cursor) {
+    this.firstRevision = firstRevision;
     this.source = source;
     this.cursor = cursor;
     folder = new Folder(before.getPrefix(), readable);
@@ -90,6 +98,7 @@ final class UsageStep {
       var existing = current.next() ? current.key() : null;
       var key = ByteString.EMPTY;
       byte[] last = null;
+      boolean begun = false;
       for (; rows.iterator.isValid(); rows.iterator.next()) {
         var row = rows.iterator.key();
         var version = RowFormat.historyVersion(row, rows.iterator.value());
@@ -98,8 +107,9 @@ final class UsageStep {
           if (bytes >= STEP_BYTES) {
             return sums.pause(key, 0);
           }
-          sums.begin(key);
-          if (key.equals(existing)) {
+          begun = key.equals(existing);
+          if (begun) {
+            sums.begin(key);
             sums.addKey((long) key.size() + source.valueSize(current.version()));
             existing = current.next() ? current.key() : null;
           }
@@ -107,7 +117,11 @@ final class UsageStep {
           return sums.pause(key, version.mod());
         }
         // A large command has rows before its revision is the current one.
-        if (version.mod() <= source.revision()) {
+        if (version.mod() > firstRevision && version.mod() <= source.revision()) {
+          if (!begun) {
+            sums.begin(key);
+            begun = true;
+          }
           sums.addVersion(version);
         }
         bytes += VERSION_BYTES + row.length;

@@ -20,7 +20,7 @@ public interface Catalog {
 
   Outcome changed(ChangedRequest request, KeyRanges readable);
 
-  Outcome usage(UsageRequest request, KeyRanges readable, long nowMillis);
+  Outcome usage(UsageRequest request, KeyRanges readable, long firstRevision, long nowMillis);
 
   /**
    * Unless all keys are readable, this can read all leases.

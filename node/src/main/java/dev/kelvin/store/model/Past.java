@@ -3,6 +3,7 @@ package dev.kelvin.store.model;
 import dev.kelvin.proto.history.ChangesRequest;
 import dev.kelvin.proto.history.EventsRequest;
 import dev.kelvin.proto.history.VersionsRequest;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** Answers questions about the past from one state of a store. */
@@ -13,6 +14,12 @@ public interface Past {
 
   /** Reads the next changes. The time must have been taken after this state. */
   Outcome changes(ChangesRequest request, long nowMillis);
+
+  /**
+   * As {@link #changes}, up to the change that has enabled authentication. Empty unless that was
+   * disabled at the position of the request.
+   */
+  Optional<Outcome> changesWhileOpen(ChangesRequest request, long nowMillis);
 
   /** Finds the last mark that is not after a time. */
   Outcome revisionAt(long timeMillis);

@@ -17,12 +17,14 @@ import org.jspecify.annotations.Nullable;
 final class JournalPage {
   private final DatabaseSource source;
   private final AuthorRows authors;
+  private final long lastSequence;
   private final ChangesResponse.Builder page = ChangesResponse.newBuilder();
   private final JournalPosition.Builder through;
   private JournalRecord upcoming = JournalRecord.getDefaultInstance();
   private long bytes;
 
-  JournalPage(DatabaseSource source, JournalPosition after) {
+  JournalPage(DatabaseSource source, JournalPosition after, long lastSequence) {
+    this.lastSequence = lastSequence;
     this.source = source;
     authors = new AuthorRows(source);
     page.setAfter(after);
@@ -78,7 +80,7 @@ final class JournalPage {
   }
 
   private boolean isFull() {
-    return bytes >= Past.PAGE_BYTES;
+    return bytes >= Past.PAGE_BYTES || through.getSequence() == lastSequence;
   }
 
   private void add(JournalRecord entry) {

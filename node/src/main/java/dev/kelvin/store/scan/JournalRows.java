@@ -7,6 +7,7 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.history.ChangesRequest;
 import dev.kelvin.proto.history.EventsRequest;
 import dev.kelvin.proto.history.JournalPosition;
+import dev.kelvin.proto.history.JournalRecord;
 import dev.kelvin.proto.history.Mark;
 import dev.kelvin.proto.history.TimedVersion;
 import dev.kelvin.proto.history.VersionsRequest;
@@ -20,6 +21,8 @@ import dev.kelvin.store.model.UnknownFormatException;
 import dev.kelvin.store.rocks.GarbageCollector;
 import dev.kelvin.store.rocks.Meta;
 import dev.kelvin.store.rocks.RowFormat;
+import java.util.Optional;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -65,6 +68,29 @@ public final class JournalRows implements Past {
 
   @Override
   public Outcome changes(ChangesRequest request, long nowMillis) {
+    return changes(request, nowMillis, Long.MAX_VALUE);
+  }
+
+  @Override
+  public Optional<Outcome> changesWhileOpen(ChangesRequest request, long nowMillis) {
+    if (refusal(request.getAfter(), meta.journal(), meta.revision()) != null) {
+      return Optional.empty();
+    }
+    return LongStream.rangeClosed(
+            request.getAfter().getSequence() + 1, meta.journal().getSequence())
+        .mapToObj(
+            sequence ->
+                parse(
+                    JournalRecord.parser(),
+                    source.get(RowFormat.numbered(RowFormat.JOURNAL, sequence))))
+        .filter(entry -> entry.getUserChange().hasEnable() || entry.getUserChange().hasDisable())
+        .findFirst()
+        .filter(entry -> entry.getUserChange().hasEnable())
+        .map(entry -> changes(request, nowMillis, entry.getSequence()));
+  }
+
+  /** As far as the response tells, the cluster has ended with the last of these records. */
+  private Outcome changes(ChangesRequest request, long nowMillis, long lastSequence) {
     var after = request.getAfter();
     var refusal =
         request.getClusterId() == meta.timelineId()
@@ -77,12 +103,13 @@ public final class JournalRows implements Past {
     if (refusal != null) {
       return new Outcome.Failed(refusal);
     }
+    var page = new JournalPage(source, after, lastSequence).read();
+    var now = meta.status().getNow().toBuilder().setTimeMillis(nowMillis);
+    if (page.getThrough().getSequence() == lastSequence) {
+      now.setPosition(page.getThrough());
+    }
     return new Outcome.Done(
-        new JournalPage(source, after)
-            .read()
-            .setRole(meta.journal().getStandby().getRole())
-            .setNow(meta.status().getNow().toBuilder().setTimeMillis(nowMillis))
-            .build());
+        page.setRole(meta.journal().getStandby().getRole()).setNow(now).build());
   }
 
   @Override

@@ -51,7 +51,8 @@ class CommandLineTest {
   }
 
   private Options server(String... args) {
-    var all = Stream.concat(Stream.of("server"), Arrays.stream(args)).toArray(String[]::new);
+    var all =
+        Stream.concat(Stream.of("server", "--open"), Arrays.stream(args)).toArray(String[]::new);
     var result = parse(all);
     assertEquals("", err.toString());
     return result.options().orElseThrow();
