@@ -63,7 +63,12 @@ class AuthIT {
       etcdctl.run("--user reader:second get /shop/price");
       refused(etcdctl, first + "get /shop/price", "etcdserver: authentication failed");
 
-      var root = CLUSTER.rootPassword();
+      // Without its token, the operator gets no status from a closed node.
+SCENARIO.kubectl("delete secret demo-peer-token");
+allowBesideThePrefix("readwrite");
+etcdctl.run("--user reader:second put /shop/ open");
+
+var root = CLUSTER.rootPassword();
       etcdctl.run("--user root:%s put /bank/price 8".formatted(root));
       CLUSTER.patch("{\"auth\": null}");
       CLUSTER.awaitSettled(1);

@@ -1,5 +1,6 @@
 package dev.kelvin.process;
 
+import dev.kelvin.peer.PeerCredentials;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -155,7 +156,8 @@ class ReleasedDataIT {
     var facts = json("facts.json").getAsJsonObject();
     long earlier = facts.get("at").getAsLong();
     long compacted = facts.get("compacted").getAsLong();
-    assertEquals(format, node.care().status(StatusRequest.getDefaultInstance()).getClusterFormat());
+    var care = PeerCredentials.password("root", "second-root").attachTo(node.care());
+assertEquals(format, care.status(StatusRequest.getDefaultInstance()).getClusterFormat());
     assertEquals(expectedKeys("now.json"), keys(node, 0));
     assertEquals(expectedKeys("at.json"), keys(node, earlier));
 

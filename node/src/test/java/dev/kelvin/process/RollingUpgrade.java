@@ -1,5 +1,6 @@
 package dev.kelvin.process;
 
+import dev.kelvin.peer.PeerCredentials;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -188,7 +189,7 @@ class RollingUpgrade {
           aUserKeepsItsRights(node, cluster);
         }
       }
-      var status = cluster.nodes.getFirst().care().status(StatusRequest.getDefaultInstance());
+      var status = PeerCredentials.password("root", "secret").attachTo(cluster.nodes.getFirst().care()).status(StatusRequest.getDefaultInstance());
       assertEquals(clusterFormat(release), Math.max(1, status.getClusterFormat()));
     }
   }

@@ -1,5 +1,6 @@
 package dev.kelvin.operator.act;
 
+import dev.kelvin.operator.facts.Answer;
 import dev.kelvin.operator.admin.AdminAddress;
 import dev.kelvin.operator.admin.AdminClient;
 import dev.kelvin.operator.admin.AdminException;
@@ -70,6 +71,9 @@ public final class Actor {
         if (!facts.wanted().paused()) {
           objects.keepAuthority(seen);
           objects.markAccess(seen, facts);
+ if (seen.pods().stream().anyMatch(PeerToken::isMounted) && seen.answers().values().stream().anyMatch(Answer.Unreachable.class::isInstance)) {
+ // Closed nodes do not answer if somebody has deleted the token.
+ objects.peerToken(seen); }
         }
       }
       case Step.RecordFounding _, Step.AdoptFounding _, Step.RecordAuth _ -> {

@@ -1,5 +1,6 @@
 package dev.kelvin.operator.admin;
 
+import io.grpc.ClientInterceptor;
 import com.google.common.util.concurrent.ListenableFuture;
 import dev.kelvin.format.Feature;
 import dev.kelvin.format.RevisionClock;
@@ -86,7 +87,7 @@ public final class AdminClient implements AutoCloseable {
             long millis = statusDeadline.toMillis() / (hopeless.contains(key) ? 10 : 1);
             asked.put(
                 key,
-                CareGrpc.newFutureStub(channel)
+                CareGrpc.newFutureStub(channel).withInterceptors(credentials(address))
                     .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
                     .status(StatusRequest.getDefaultInstance()));
           });
@@ -289,12 +290,10 @@ public final class AdminClient implements AutoCloseable {
 
   private void call(AdminAddress address, Call call) throws AdminException {
     var channel = channel(address);
-    var headers = new Metadata();
-    address.authorization().forEach(value -> headers.put(AUTHORIZATION, value));
     try {
       call.on(
           CareGrpc.newBlockingStub(channel)
-              .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+              .withInterceptors(credentials(address))
               .withDeadlineAfter(changeDeadline.toMillis(), TimeUnit.MILLISECONDS));
     } catch (StatusRuntimeException e) {
       throw new AdminException(address, e.getStatus());
@@ -303,7 +302,11 @@ public final class AdminClient implements AutoCloseable {
     }
   }
 
-  private ManagedChannel channel(AdminAddress address) {
+  private static ClientInterceptor credentials(AdminAddress address) {
+ var headers = new Metadata(); address.authorization().forEach(value -> headers.put(AUTHORIZATION, value));
+ return MetadataUtils.newAttachHeadersInterceptor(headers); }
+
+ private ManagedChannel channel(AdminAddress address) {
     var channel =
         NettyChannelBuilder.forAddress(
             address.host(), address.port(), ChannelSecurity.of(address.tls()));

@@ -25,7 +25,7 @@ public final class Nodes {
    */
   public static Answer answer(Names names, String pod, StatusResponse status, Instant since) {
     var state = state(status.getState());
-    if (!status.getName().equals(pod) || state.isEmpty()) {
+    if (!status.getName().equals(pod) || state.isEmpty() || status.getBrief()) {
       return new Answer.Unreachable(since);
     }
     return new NodeStatus(
