@@ -14,8 +14,8 @@ COPY . .
 RUN set -eu; \
     if [ ! -d built ]; then \
       apt-get update -q; \
-      apt-get install -q -y --no-install-recommends maven; \
-      mvn -B -q -pl backup,operator -am package -DskipTests -Dspotless.check.skip -Dexec.skip; \
+      apt-get install -q -y --no-install-recommends ca-certificates curl; \
+      ./mvnw -B -q -pl backup,operator -am package -DskipTests -Dspotless.check.skip -Dexec.skip; \
       scripts/gather built node operator; \
     fi; \
     mkdir -p built/kelvin/cli built/kelvin-operator built/kelvin-check built/data; \

@@ -216,12 +216,12 @@
             <configuration>
               <includeGroupIds>org.mvnpm,org.webjars.npm</includeGroupIds>
               <includeArtifactIds>htm,diff,uplot,js-yaml</includeArtifactIds>
-              <includes>**/resources/**/LICENSE,**/standalone.module.js,**/index.es6.js,**/uPlot.esm.js,**/uPlot.min.css,**/js-yaml.mjs</includes>
+              <includes>**/resources/**/LICENSE,**/standalone.module.js,**/libesm/diff/line.js,**/libesm/diff/base.js,**/libesm/util/params.js,**/uPlot.esm.js,**/uPlot.min.css,**/js-yaml.mjs</includes>
               <outputDirectory>${project.build.outputDirectory}/console/lib</outputDirectory>
               <overWriteReleases>true</overWriteReleases>
               <fileMappers>
                 <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                  <pattern>^META-INF/resources/[^/]+/([^/]+)/.*/([^/]+)$</pattern>
+                  <pattern>^META-INF/resources/[^/]+/([^/]+)/(?:.*/libesm|.*)/(.+)$</pattern>
                   <replacement>$1/$2</replacement>
                 </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
               </fileMappers>

@@ -20,7 +20,7 @@ declare module "*/htm/standalone.module.js" {
   export const useLayoutEffect: typeof useEffect;
 }
 
-declare module "*/diff/index.es6.js" {
+declare module "*/diff/diff/line.js" {
   export function diffLines(before: string, after: string, options: { maxEditLength: number }): DiffPart[] | undefined;
 }
 

@@ -1,4 +1,4 @@
-import { diffLines } from "../lib/diff/index.es6.js";
+import { diffLines } from "../lib/diff/diff/line.js";
 import { asText, hexDump } from "../shared/bytes.js";
 import { count } from "../shared/format.js";
 import { html, useMemo, useState } from "../shared/preact.js";

@@ -11,7 +11,10 @@ export const outages = new EventTarget();
 /** A write was sent, and nobody can tell whether it was made. */
 export class UnknownOutcome extends Error {}
 
-/** @type {(error: unknown) => error is CallError} */
+/**
+ * @param {unknown} error
+ * @returns {error is CallError}
+ */
 const isUnanswered = (error) => error instanceof CallError && error.unanswered;
 
 /**

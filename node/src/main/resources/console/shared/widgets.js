@@ -19,7 +19,7 @@ const ICONS = {
   users: "M12 4a4 4 0 1 0 .01 0M4 21c0-8 16-8 16 0",
 };
 
-/** @param {{name: keyof ICONS}} props */
+/** @param {{name: keyof typeof ICONS}} props */
 export const Icon = ({ name }) =>
   html`<svg class="icon" viewBox="0 0 24 24" aria-hidden="true"><path d=${ICONS[name]} /></svg>`;
 

@@ -77,7 +77,7 @@ public final class SrvRecords {
         .filter(domain -> !domain.equals("."))
         .forEach(domain -> names.add(name + "." + domain));
     names.add(name.chars().filter(c -> c == '.').count() >= ndots ? 0 : names.size(), name);
-    return names;
+    return List.copyOf(names);
   }
 
   @SuppressWarnings("BanJNDI") // The DNS provider returns records as text, and never objects.

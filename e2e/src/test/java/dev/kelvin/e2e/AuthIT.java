@@ -64,11 +64,11 @@ class AuthIT {
       refused(etcdctl, first + "get /shop/price", "etcdserver: authentication failed");
 
       // Without its token, the operator gets no status from a closed node.
-SCENARIO.kubectl("delete secret demo-peer-token");
-allowBesideThePrefix("readwrite");
-etcdctl.run("--user reader:second put /shop/ open");
+      SCENARIO.kubectl("delete secret demo-peer-token");
+      allowBesideThePrefix("readwrite");
+      etcdctl.run("--user reader:second put /shop/ open");
 
-var root = CLUSTER.rootPassword();
+      var root = CLUSTER.rootPassword();
       etcdctl.run("--user root:%s put /bank/price 8".formatted(root));
       CLUSTER.patch("{\"auth\": null}");
       CLUSTER.awaitSettled(1);

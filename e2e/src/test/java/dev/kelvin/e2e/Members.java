@@ -63,7 +63,8 @@ final class Members implements AutoCloseable {
                   .withCommand(
                       "server",
                       "--name=" + name,
-                      "--open", "--listen-client=0.0.0.0:2379",
+                      "--open",
+                      "--listen-client=0.0.0.0:2379",
                       "--listen-peer=0.0.0.0:2380",
                       "--listen-http=0.0.0.0:2381",
                       "--advertise-client=%s://%s:2379".formatted(scheme, name),

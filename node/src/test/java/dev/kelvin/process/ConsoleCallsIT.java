@@ -55,7 +55,7 @@ class ConsoleCallsIT {
             "/ui/none.js",
             "/ui/keys/",
             "/ui/..%2fapplication.properties",
-            "/webjars/diff/5.1.0/LICENSE")) {
+            "/webjars/diff/8.0.4/LICENSE")) {
       assertEquals(404, node.httpStatus(path), path);
     }
 

@@ -1,6 +1,5 @@
 package dev.kelvin.process;
 
-import dev.kelvin.peer.PeerCredentials;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -15,6 +14,7 @@ import dev.kelvin.checker.process.FreePorts;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.checker.process.Place;
 import dev.kelvin.format.Feature;
+import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.etcdserverpb.AuthGrpc;
 import dev.kelvin.proto.etcdserverpb.AuthenticateRequest;
@@ -157,7 +157,7 @@ class ReleasedDataIT {
     long earlier = facts.get("at").getAsLong();
     long compacted = facts.get("compacted").getAsLong();
     var care = PeerCredentials.password("root", "second-root").attachTo(node.care());
-assertEquals(format, care.status(StatusRequest.getDefaultInstance()).getClusterFormat());
+    assertEquals(format, care.status(StatusRequest.getDefaultInstance()).getClusterFormat());
     assertEquals(expectedKeys("now.json"), keys(node, 0));
     assertEquals(expectedKeys("at.json"), keys(node, earlier));
 

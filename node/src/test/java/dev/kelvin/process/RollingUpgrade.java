@@ -1,6 +1,5 @@
 package dev.kelvin.process;
 
-import dev.kelvin.peer.PeerCredentials;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.format.Feature;
+import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.etcdserverpb.CompactionRequest;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
@@ -189,7 +189,10 @@ class RollingUpgrade {
           aUserKeepsItsRights(node, cluster);
         }
       }
-      var status = PeerCredentials.password("root", "secret").attachTo(cluster.nodes.getFirst().care()).status(StatusRequest.getDefaultInstance());
+      var status =
+          PeerCredentials.password("root", "secret")
+              .attachTo(cluster.nodes.getFirst().care())
+              .status(StatusRequest.getDefaultInstance());
       assertEquals(clusterFormat(release), Math.max(1, status.getClusterFormat()));
     }
   }

@@ -81,6 +81,8 @@ public record BackupObject(
   }
 
   /**
+   * Reads the name of an object.
+   *
    * @return empty for a file that is not of a backup
    * @throws BackupException for an object that this release cannot read
    */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ConsoleRoutes {
   private static final String PATH = "/ui/";
-  private static final Pattern FILE = Pattern.compile("(?:[\\w-]+/){0,2}[\\w.-]{1,64}\\.(\\w+)");
+  private static final Pattern FILE = Pattern.compile("(?:[\\w-]+/){0,3}[\\w.-]{1,64}\\.(\\w+)");
   private static final Map<String, String> TYPES =
       Map.of(
           "html",

@@ -43,15 +43,17 @@ final class UsageStep {
    */
   static ByteString commonFolder(DatabaseSource source, Folder outer) {
     var first = firstKey(source, outer, outer.prefix());
+    if (first == null) {
+      return outer.prefix();
+    }
     var folder = outer;
-    while (first != null) {
+    while (true) {
       var child = folder.child(Folder.name(first));
       if (!folder.isFolder(child) || firstKey(source, folder, Folder.after(child)) != null) {
-        break;
+        return folder.prefix();
       }
       folder = new Folder(child, folder.readable());
     }
-    return folder.prefix();
   }
 
   private static @Nullable ByteString firstKey(

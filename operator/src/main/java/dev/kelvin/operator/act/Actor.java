@@ -1,6 +1,5 @@
 package dev.kelvin.operator.act;
 
-import dev.kelvin.operator.facts.Answer;
 import dev.kelvin.operator.admin.AdminAddress;
 import dev.kelvin.operator.admin.AdminClient;
 import dev.kelvin.operator.admin.AdminException;
@@ -11,6 +10,7 @@ import dev.kelvin.operator.children.Shape;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.decide.Decision;
 import dev.kelvin.operator.decide.Step;
+import dev.kelvin.operator.facts.Answer;
 import dev.kelvin.operator.facts.Auth;
 import dev.kelvin.operator.facts.Facts;
 import dev.kelvin.operator.facts.NodeStatus;
@@ -71,9 +71,11 @@ public final class Actor {
         if (!facts.wanted().paused()) {
           objects.keepAuthority(seen);
           objects.markAccess(seen, facts);
- if (seen.pods().stream().anyMatch(PeerToken::isMounted) && seen.answers().values().stream().anyMatch(Answer.Unreachable.class::isInstance)) {
- // Closed nodes do not answer if somebody has deleted the token.
- objects.peerToken(seen); }
+          if (seen.pods().stream().anyMatch(PeerToken::isMounted)
+              && seen.answers().values().stream().anyMatch(Answer.Unreachable.class::isInstance)) {
+            // Closed nodes do not answer if somebody has deleted the token.
+            objects.peerToken(seen);
+          }
         }
       }
       case Step.RecordFounding _, Step.AdoptFounding _, Step.RecordAuth _ -> {

@@ -1,6 +1,5 @@
 package dev.kelvin.operator.admin;
 
-import io.grpc.ClientInterceptor;
 import com.google.common.util.concurrent.ListenableFuture;
 import dev.kelvin.format.Feature;
 import dev.kelvin.format.RevisionClock;
@@ -20,6 +19,7 @@ import dev.kelvin.proto.care.StatusResponse;
 import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.proto.care.TransferRequest;
 import dev.kelvin.tls.ChannelSecurity;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -87,7 +87,8 @@ public final class AdminClient implements AutoCloseable {
             long millis = statusDeadline.toMillis() / (hopeless.contains(key) ? 10 : 1);
             asked.put(
                 key,
-                CareGrpc.newFutureStub(channel).withInterceptors(credentials(address))
+                CareGrpc.newFutureStub(channel)
+                    .withInterceptors(credentials(address))
                     .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
                     .status(StatusRequest.getDefaultInstance()));
           });
@@ -303,10 +304,12 @@ public final class AdminClient implements AutoCloseable {
   }
 
   private static ClientInterceptor credentials(AdminAddress address) {
- var headers = new Metadata(); address.authorization().forEach(value -> headers.put(AUTHORIZATION, value));
- return MetadataUtils.newAttachHeadersInterceptor(headers); }
+    var headers = new Metadata();
+    address.authorization().forEach(value -> headers.put(AUTHORIZATION, value));
+    return MetadataUtils.newAttachHeadersInterceptor(headers);
+  }
 
- private ManagedChannel channel(AdminAddress address) {
+  private ManagedChannel channel(AdminAddress address) {
     var channel =
         NettyChannelBuilder.forAddress(
             address.host(), address.port(), ChannelSecurity.of(address.tls()));

@@ -1,6 +1,5 @@
 package dev.kelvin.operator.observe;
 
-import dev.kelvin.operator.children.PeerToken;
 import dev.kelvin.operator.admin.AdminAddress;
 import dev.kelvin.operator.admin.AdminClient;
 import dev.kelvin.operator.children.Access;
@@ -9,6 +8,7 @@ import dev.kelvin.operator.children.Effective;
 import dev.kelvin.operator.children.Extension;
 import dev.kelvin.operator.children.MemberResources;
 import dev.kelvin.operator.children.Names;
+import dev.kelvin.operator.children.PeerToken;
 import dev.kelvin.operator.children.PodTls;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.facts.Answer;
@@ -332,13 +332,17 @@ public final class Observer {
       secrets.address(names, pod).ifPresent(a -> addresses.put(pod.getMetadata().getUid(), a));
     }
     var said = new HashMap<>(admin.statuses(addresses, givenUp));
- // A closed node without TLS says little to strangers. Only such nodes get to see the token.
- addresses.keySet().removeIf(uid -> !said.containsKey(uid) || !said.get(uid).getBrief());
- if (!addresses.isEmpty()) {
-   var token = Optional.ofNullable(client.secrets().inNamespace(names.namespace()).withName(names.peerToken()).get()).flatMap(PeerToken::in);
-   addresses.replaceAll((_, address) -> token.map(text -> address.showing("Bearer", text)).orElse(address));
-   said.putAll(admin.statuses(addresses, Set.of()));
- }
+    // A closed node without TLS says little to strangers. Only such nodes get to see the token.
+    addresses.keySet().removeIf(uid -> !said.containsKey(uid) || !said.get(uid).getBrief());
+    if (!addresses.isEmpty()) {
+      var token =
+          Optional.ofNullable(
+                  client.secrets().inNamespace(names.namespace()).withName(names.peerToken()).get())
+              .flatMap(PeerToken::in);
+      addresses.replaceAll(
+          (_, address) -> token.map(text -> address.showing("Bearer", text)).orElse(address));
+      said.putAll(admin.statuses(addresses, Set.of()));
+    }
     var now = clock.instant();
     Map<String, Answer> answers = new HashMap<>();
     for (var pod : pods) {

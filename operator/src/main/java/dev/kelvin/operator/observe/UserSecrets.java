@@ -59,6 +59,6 @@ public final class UserSecrets {
             .ifPresent(data -> changes.put(user, new Change(present, data)));
       }
     }
-    return changes;
+    return Map.copyOf(changes);
   }
 }

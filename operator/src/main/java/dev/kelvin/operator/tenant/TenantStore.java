@@ -102,7 +102,8 @@ final class TenantStore {
     // A node may leave out a limit of 0.
     if (!encode(owner, prefix, TenantLimits.NONE).toBuilder()
         .mergeFrom(present)
-        .clearFirstRevision().clearMaxReadBytesPerSecond()
+        .clearFirstRevision()
+        .clearMaxReadBytesPerSecond()
         .build()
         .equals(wanted)) {
       session.callTenants(stub -> stub.set(wanted));

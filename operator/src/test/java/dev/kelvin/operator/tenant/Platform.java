@@ -209,7 +209,7 @@ final class Platform implements AutoCloseable {
                               p.getRangeEnd().toStringUtf8())
                           .strip()));
     }
-    return rights;
+    return Set.copyOf(rights);
   }
 
   /** All users but the operator's, and all roles. */
