@@ -182,8 +182,8 @@ spec:
                     description: Users. The operator undoes all other changes of these
                       users, and leaves other users alone. It deletes a user that
                       you remove from this list. There is also the user app with the
-                      role kelvin-app, unless you declare it with other roles. A cluster
-                      that had authentication before 0.6.0 has neither.
+                      role kelvin-app, until you declare it yourself. A cluster that
+                      had authentication before 0.6.0 does not get that user.
                     items:
                       properties:
                         name:
@@ -193,9 +193,9 @@ spec:
                           type: string
                         passwordSecret:
                           description: Where the password is. When the Secret changes,
-                            the user gets the new password. Without this field, the
-                            operator keeps the Secret NAME-USER, with the address
-                            of the cluster, a password and a certificate.
+                            the user gets the new password. For a user that never
+                            had this field, the operator keeps the Secret NAME-USER,
+                            with the address of the cluster, a password and a certificate.
                           properties:
                             key:
                               default: password
@@ -206,10 +206,10 @@ spec:
                               type: string
                             name:
                               description: Name of the Secret, in the namespace of
-                                the KvCluster.
+                                the KvCluster. With "", the operator keeps a Secret
+                                for the user again.
                               maxLength: 253
-                              minLength: 1
-                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                              pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
                               type: string
                           required:
                           - name
@@ -236,8 +236,9 @@ spec:
                     - message: a user without passwordSecret gets the Secret CLUSTER-USER,
                         so its name has at most 63 small letters, digits and dashes,
                         and ends with neither -tls nor -token
-                      rule: self.all(u, has(u.passwordSecret) || u.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
-                        && size(u.name) <= 63 && !u.name.matches('-(tls|token)$'))
+                      rule: self.all(u, u.?passwordSecret.name.orValue('') != '' ||
+                        u.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$') && size(u.name)
+                        <= 63 && !u.name.matches('-(tls|token)$'))
                 type: object
               backup:
                 description: 'Backups: snapshots on a schedule, and every change between
