@@ -39,8 +39,8 @@ public final class ForcedRecovery {
   private ForcedRecovery() {}
 
   /**
-   * Does nothing for a new node, or for a member that is alone already. An option that stays for
-   * later starts has no effect, because others may have joined and acknowledged writes since.
+   * Does nothing for a new node. An option that stays for later starts has no effect, because
+   * others may have joined and acknowledged writes since.
    *
    * @param bump as for {@link ManagedNode#recover}
    * @throws StartException if the member must not continue alone; it then stays what it was
@@ -61,7 +61,7 @@ public final class ForcedRecovery {
             "--force-new-cluster has no effect, because it has worked already; to recover again, start once without it");
         return;
       }
-      if (identity.recovering() == 0 && isNeeded(config, directory)) {
+      if (identity.recovering() == 0 && isNeeded(config, directory, bump)) {
         Storage.checkRoomToRecover(directory, config.storage());
         directory.save(identity.recoveringTo(Ids.random(), bump));
       } else if (identity.initialVoters() > 0) {
@@ -72,7 +72,7 @@ public final class ForcedRecovery {
     LOG.warn("--force-new-cluster: this member continues alone");
   }
 
-  private static boolean isNeeded(NodeConfig config, DataDirectory directory) {
+  private static boolean isNeeded(NodeConfig config, DataDirectory directory, long bump) {
     var identity = directory.identity();
     DataCheck.parts(directory, identity);
     var files = DataCheck.open(directory.store(), () -> FileStoreDirectory.open(directory.store()));
@@ -87,8 +87,10 @@ public final class ForcedRecovery {
         throw refusal("this node does not have the data of its cluster yet; use another member");
       }
       if (cluster.members().size() == 1) {
-        // The removal of the last other member may still wait for that member's answer.
-        return !cluster.equals(store.cluster());
+        // The directory can be an older copy, whose original has used later revisions. And the
+        // removal
+        // of the last other member may still wait for that member's answer.
+        return bump != 0 || !cluster.equals(store.cluster());
       }
       refuseWhileQuorumAnswers(config, identity, cluster);
       return true;

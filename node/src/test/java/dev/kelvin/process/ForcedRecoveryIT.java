@@ -2,6 +2,7 @@ package dev.kelvin.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.checker.process.NodeProcess;
 import java.nio.file.Path;
@@ -26,6 +27,9 @@ class ForcedRecoveryIT {
       survivor.start("--bootstrap").awaitReady();
       survivor.kill();
       survivor.start(FORCE).awaitReady();
+      assertTrue(
+          survivor.status().getHeader().getRevision() > 1_000_000,
+          "even a lone member skips revisions");
       other.start("--join", survivor.peerAddress()).awaitReady();
       long id = cluster(survivor);
 
