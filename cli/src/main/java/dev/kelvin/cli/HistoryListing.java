@@ -47,6 +47,7 @@ public final class HistoryListing {
   private final Optional<Moment> to;
   private long afterRevision;
   private long shown;
+  private int revisionWidth = 10;
 
   /** Reads the options. The key is among the given parameters, if there is one. */
   public HistoryListing(Given given, List<String> keys, Session session) {
@@ -164,8 +165,12 @@ public final class HistoryListing {
     if (!authors && !user.isEmpty()) {
       throw Authors.notRecorded();
     }
+    for (var version : versions) {
+      revisionWidth =
+          Math.max(revisionWidth, Long.toString(version.getKv().getModRevision()).length());
+    }
     var row =
-        authors ? "%1$-10s  %2$-24s  %3$-6s  %4$-16s  %5$s" : "%1$-10s  %2$-24s  %3$-6s  %5$s";
+        "%1$-" + revisionWidth + "s  %2$-24s  %3$-6s  " + (authors ? "%4$-16s  %5$s" : "%5$s");
     for (var version : versions) {
       if (!isFull()
           && version.getKv().getModRevision() > afterRevision
