@@ -128,7 +128,7 @@ spec:
             path: /q/health/live
             port: http
           periodSeconds: 1
-          failureThreshold: 60
+          failureThreshold: 300
         livenessProbe:
           httpGet:
             path: /q/health/live

@@ -55,7 +55,7 @@ final class AotTrainingLoad {
   private static final int CLIENTS = 192;
   private static final int CONNECTIONS = 4;
   private static final int KEYS = 20_000;
-  private static final long PATIENCE_SECONDS = 30;
+  private static final long PATIENCE_SECONDS = 120;
 
   /** Duration of the load while the recorded node leads, and again while it follows. */
   private static final long SECONDS = 4;
