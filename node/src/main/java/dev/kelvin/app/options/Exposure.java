@@ -31,7 +31,7 @@ public record Exposure(ListenAddresses listen, boolean httpMetricsOnly, Optional
             .findFirst();
     if (exposed.isPresent() && !EtcdDirectory.isMember(MemberFolder.locate(options.dataDir()))) {
       throw new OptionException(
-          "everybody who reaches %s could read and change all data. Give root a password (--root-password-file or KELVIN_ROOT_PASSWORD), demand client certificates (--trusted-ca-file), or let everybody in (--open or KELVIN_OPEN=true)"
+          "everybody who reaches %s could read and change all data. Give root a password (--root-password-file or KELVIN_ROOT_PASSWORD), demand client certificates (--trusted-ca-file), or start without either (--open or KELVIN_OPEN=true), which opens no cluster that has users"
               .formatted(exposed.get()));
     }
   }
