@@ -56,7 +56,8 @@
     <!-- The build takes the schemas of Kubernetes 1.36 from it, and no classes. -->
     <kubernetes-proto.version>27.0.1</kubernetes-proto.version>
     <bcrypt.version>0.10.2</bcrypt.version>
-    <jetcd.version>0.8.7</jetcd.version>
+    <!-- Later ones need Vert.x 5, and the tests share Quarkus's. examples/java has the latest. -->
+    <jetcd.version>0.8.5</jetcd.version>
     <aws-sdk.version>2.61.10</aws-sdk.version>
     <zstd-jni.version>1.6.0-3</zstd-jni.version>
     <jagged.version>1.0.0</jagged.version>

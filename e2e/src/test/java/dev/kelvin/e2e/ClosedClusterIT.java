@@ -53,7 +53,7 @@ class ClosedClusterIT {
     }
     var peerPort =
         "https://demo-0.demo-peers.%s.svc.cluster.local.:2380".formatted(SCENARIO.namespace());
-    assertRefused(pod.shell("kelvin admin status --timeout 10s --node " + peerPort), "certificate");
+    assertRefused(pod.shell("kelvin admin status --node " + peerPort), "certificate");
 
     cluster.patch("{\"auth\": {\"users\": [{\"name\": \"web\", \"roles\": [\"kelvin-app\"]}]}}");
     cluster.awaitSettled(1);

@@ -75,7 +75,8 @@ class FromEtcdIT {
   @Test
   void aSnapshotOfEtcdFoundsAClusterWhoseFormatIsSwitchedLater() {
     COPY.awaitSettled(1);
-    assertSays("first", COPY.kelvin(APP, "get app/k --rev 2"));
+    assertSays("second", COPY.kelvin(APP, "get app/k"));
+    assertSays("compacted", COPY.kelvin(APP, "get app/k --rev 2"));
     assertTrue(COPY.status().condition("AtRisk").message().contains("another user app"));
     assertEquals("1", COPY.field("clusterFormat"));
 

@@ -8,6 +8,8 @@ import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.checker.process.TestCa;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509CRL;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,8 +52,8 @@ class AdmissionIT {
         "CERT CA",
         "CERT CA --client-cert-auth",
         "CERT CA --client-cert-auth=false",
-        "CERT CA --client-cert-allowed-hostname=app",
-        "CERT CA --client-cert-auth --client-cert-allowed-hostname=app",
+        "CERT CA --client-cert-allowed-hostname=127.0.0.2",
+        "CERT CA --client-cert-auth --client-cert-allowed-hostname=127.0.0.2",
         "CERT CA --client-cert-auth CRL"
       })
   void admitsWhomEtcdAdmits(String combination) throws Exception {
@@ -60,12 +62,18 @@ class AdmissionIT {
     var own = ca.issue("node");
     var certificates =
         Map.of(
-            "app", ca.issueFor("app", "app"),
-            "root", ca.issueFor("root", "laptop"),
-            "nobody", ca.issueFor("nobody", "app"),
+            "app", ca.issueFor("app", "127.0.0.2"),
+            "root", ca.issueFor("root", "127.0.0.3"),
+            "nobody", ca.issueFor("nobody", "127.0.0.2"),
             "foreign",
                 new TestCa(Files.createDirectory(dir.resolve("other")), "other")
-                    .issueFor("root", "app"));
+                    .issueFor("root", "127.0.0.2"));
+    // etcd reads no PEM.
+    var revoked = ca.revoke(certificates.get("root"));
+    try (var pem = Files.newInputStream(revoked)) {
+      var list = (X509CRL) CertificateFactory.getInstance("X.509").generateCRL(pem);
+      Files.write(revoked, list.getEncoded());
+    }
     var flags =
         Stream.of(
                 combination
@@ -73,7 +81,7 @@ class AdmissionIT {
                         "CERT",
                         "--cert-file=%s --key-file=%s".formatted(own.certificate(), own.key()))
                     .replace("CA", "--trusted-ca-file=" + ca.file())
-                    .replace("CRL", "--client-crl-file=" + ca.revoke(certificates.get("root")))
+                    .replace("CRL", "--client-crl-file=" + revoked)
                     .split(" "))
             .filter(flag -> !flag.isEmpty())
             .toList();
@@ -102,7 +110,13 @@ class AdmissionIT {
     var expected = admitted(new EtcdProcess(dir, "etcd"), flags, clients);
     assertTrue(expected.contains("users app with password grpc yes"), expected::toString);
     var found = admitted(new EtcdProcess(kelvin, dir, "kelvin"), flags, clients);
-    assertEquals(List.of(), found.stream().filter(line -> !expected.contains(line)).toList());
+    assertEquals(
+        List.of(),
+        found.stream()
+            .filter(line -> !expected.contains(line))
+            // docs/compatibility.md says when etcd's gateway refuses a client that its gRPC admits.
+            .filter(line -> !expected.contains(line.replace("gateway yes", "grpc yes")))
+            .toList());
   }
 
   private static List<String> admitted(

@@ -354,10 +354,10 @@ public class StartRefusalTest {
       file.seek(at);
       assertEquals(7, file.read(), "the version that the first release reads");
       file.seek(at);
-      file.write(8);
+      file.write(99);
     }
     var message = refusal();
-    assertTrue(message.contains("format_version 8"), message);
+    assertTrue(message.contains("format_version 99"), message);
     assertTrue(message.contains("start the version of Kelvin that wrote it"), message);
     assertFalse(inspect().well);
   }

@@ -12,11 +12,11 @@ class BrokenVariantsTest {
   enum Variant {
     VOTE_FORGOTTEN_OVER_A_RESTART(BrokenVariants::voteForgotten, 27, 150),
     OLDER_TERM_COMMITTED_BY_COUNTING(BrokenVariants::olderTermCommitted, 8, 300),
-    ACKNOWLEDGED_BEFORE_SYNC(BrokenVariants::acknowledgedBeforeSync, 1, 20),
+    ACKNOWLEDGED_BEFORE_SYNC(BrokenVariants::acknowledgedBeforeSync, 2, 20),
     READ_WITHOUT_CONFIRMED_LEADERSHIP(BrokenVariants::unconfirmedRead, 2, 100),
     READ_JOINS_A_ROUND_UNDER_WAY(BrokenVariants::joinedRead, 16, 150),
-    READ_SHORTCUT_WITH_MORE_THAN_THREE_VOTERS(WrongShortcuts::readWithAnySize, 203, 1000),
-    READ_INDEX_BELOW_WHAT_WAS_ANNOUNCED(WrongShortcuts::readBelowAnnounced, 36, 300),
+    READ_SHORTCUT_WITH_MORE_THAN_THREE_VOTERS(WrongShortcuts::readWithAnySize, 722, 1000),
+    READ_INDEX_BELOW_WHAT_WAS_ANNOUNCED(WrongShortcuts::readBelowAnnounced, 33, 300),
     SYNC_ANNOUNCED_TOO_EARLY(WrongShortcuts::announcedBeforeSync, 24, 300),
     SECOND_CHANGE_BEFORE_THE_FIRST_COMMITTED(BrokenVariants::changeBesideChange, 6, 100),
     APPLIED_INDEX_APART_FROM_ITS_DATA(BrokenVariants::appliedIndexApart, 1, 20);

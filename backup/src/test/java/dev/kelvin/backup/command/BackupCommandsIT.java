@@ -144,6 +144,8 @@ class BackupCommandsIT {
                 "role grant-permission app readwrite own --user=root:secret")) {
           assertEquals(0, kelvin(nodes, line), line);
         }
+        // The first part ends with `auth enable`, and the writer logs in for the second.
+        writer.upload();
         writer.upload();
       }
       backup.fails("ClusterRefused", "the role root", "save", "--user=app:word");

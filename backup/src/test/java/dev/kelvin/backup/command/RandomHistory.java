@@ -94,6 +94,7 @@ final class RandomHistory {
     keys.clear();
     keys.putAll(state.keys());
     authors.clear();
+    authors.putAll(state.authors());
     leases.clear();
     leases.addAll(state.leases());
     users.clear();
@@ -101,7 +102,7 @@ final class RandomHistory {
     tenants.clear();
     tenants.addAll(state.tenants());
     revision = bumpedRevision;
-    compactRevision = bumpedRevision;
+    compactRevision = state.compactRevision();
     remember();
   }
 

@@ -190,6 +190,7 @@ class SwitchoverIT {
       var had =
           history.states.stream()
               .filter(state -> state.revision() == named && state.keys().equals(opened.keys()))
+              .filter(state -> state.compactRevision() == opened.compactRevision())
               .filter(state -> state.leases().equals(opened.leases()))
               .filter(
                   state ->

@@ -51,8 +51,8 @@ class CommandLineTest {
   }
 
   private Options server(String... args) {
-    var all =
-        Stream.concat(Stream.of("server", "--open"), Arrays.stream(args)).toArray(String[]::new);
+    environment.putIfAbsent("KELVIN_OPEN", "true");
+    var all = Stream.concat(Stream.of("server"), Arrays.stream(args)).toArray(String[]::new);
     var result = parse(all);
     assertEquals("", err.toString());
     return result.options().orElseThrow();
