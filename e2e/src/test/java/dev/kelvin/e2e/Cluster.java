@@ -56,10 +56,11 @@ final class Cluster {
 
   /**
    * Creates or changes it. Unless the spec has {@code pod}, a pod that stops goes on answering for
-   * 2 s instead of 5 s.
+   * 2 s instead of 5 s. Unless it has {@code resources}, many members fit on two cores.
    */
   void applyWithDefaults(String spec) {
     var pod = spec.contains("pod:") ? "" : "pod: {terminationGracePeriodSeconds: 10}, ";
+    var cpu = spec.contains("resources:") ? "" : "resources: {requests: {cpu: 50m}}, ";
     scenario.kubectl(
         """
         apply -f - <<'END'
@@ -70,7 +71,7 @@ final class Cluster {
         spec: %s
         END
         """
-            .formatted(name, spec.replaceFirst("^\\{", "{" + pod)));
+            .formatted(name, spec.replaceFirst("^\\{", "{" + pod + cpu)));
   }
 
   /** Changes a part of its spec. */

@@ -94,7 +94,8 @@ class ManyClustersIT {
         apiVersion: kelvin.dev/v1alpha1
         kind: KvCluster
         metadata: {name: %s}
-        spec: {replicas: %d, storage: {size: 1Gi}, tls: {enabled: false}, auth: {enabled: false}}
+        spec: {replicas: %d, storage: {size: 1Gi}, tls: {enabled: false}, auth: {enabled: false},
+          resources: {requests: {cpu: 50m}}}
         """
         .formatted(name, members);
   }
