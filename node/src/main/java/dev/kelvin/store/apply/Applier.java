@@ -136,7 +136,7 @@ public final class Applier {
   }
 
   JournalState journal() {
-    journal.noteReadLimits(tenants.tenants());
+    journal.noteReadLimits(tenants);
     return journal.state();
   }
 

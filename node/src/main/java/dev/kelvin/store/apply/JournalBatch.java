@@ -25,7 +25,6 @@ import dev.kelvin.store.rocks.RowBatch;
 import dev.kelvin.store.rocks.RowFormat;
 import dev.kelvin.store.scan.JournalRows;
 import dev.kelvin.store.scan.Source;
-import dev.kelvin.store.tenant.Tenants;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -167,7 +166,7 @@ final class JournalBatch {
   }
 
   /** From cluster format 4 on, the format keeps out the releases without read limits. */
-  void noteReadLimits(Tenants tenants) {
+  void noteReadLimits(TenantBatch tenants) {
     if (!Standbys.areAllowed(state) && tenants.haveReadLimit()) {
       state.setReadLimits(true);
     }

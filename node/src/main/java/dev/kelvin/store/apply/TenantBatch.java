@@ -74,6 +74,11 @@ final class TenantBatch {
     return draft == null ? account.row() : draft.row;
   }
 
+  boolean haveReadLimit() {
+    return tenants.all().stream()
+        .anyMatch(account -> row(account).getTenant().hasMaxReadBytesPerSecond());
+  }
+
   private Draft draft(Account account) {
     return drafts.computeIfAbsent(account, Draft::new);
   }

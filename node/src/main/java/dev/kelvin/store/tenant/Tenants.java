@@ -53,11 +53,6 @@ public final class Tenants {
     return List.of(accounts);
   }
 
-  public boolean haveReadLimit() {
-    return Arrays.stream(accounts)
-        .anyMatch(account -> account.row().getTenant().hasMaxReadBytesPerSecond());
-  }
-
   public @Nullable Account named(String name) {
     return byName.get(name);
   }
