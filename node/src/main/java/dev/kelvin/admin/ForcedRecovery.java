@@ -88,8 +88,7 @@ public final class ForcedRecovery {
       }
       if (cluster.members().size() == 1) {
         // The directory can be an older copy, whose original has used later revisions. And the
-        // removal
-        // of the last other member may still wait for that member's answer.
+        // removal of the last other member may still wait for that member's answer.
         return bump != 0 || !cluster.equals(store.cluster());
       }
       refuseWhileQuorumAnswers(config, identity, cluster);
