@@ -98,6 +98,7 @@ final class Checker {
           - name: checker
             image: %s
             args: [--endpoints, "%s-client:2379", --rate, "%d", --timeout, "%s"%s]
+            resources: {requests: {cpu: 50m}}
             securityContext:
               allowPrivilegeEscalation: false
               readOnlyRootFilesystem: true

@@ -17,9 +17,12 @@ abstract class UpgradeChecks {
   /** What that release calls itself. */
   private static final String RELEASE_TAG = "0.5.0-SNAPSHOT";
 
-  /** Without its Job, Helm does not wait for one cluster after the other. */
+  /**
+   * Without its Job, Helm does not wait for one cluster after the other. Without a share of the
+   * CPU, members starve while other pods start.
+   */
   private static final String COMMON =
-      "waitJob.enabled=false,storage.size=1Gi,pod.terminationGracePeriodSeconds=10";
+      "waitJob.enabled=false,storage.size=1Gi,pod.terminationGracePeriodSeconds=10,resources.requests.cpu=100m";
 
   private static final String BACKUP = "backup.target.claimName=backups,backup.testSchedule=never";
 
