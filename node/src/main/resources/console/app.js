@@ -56,6 +56,7 @@ function App() {
   const { data: tenancy } = useLoad(async () => overview && { user, ...(await api.tenancy()) }, [user], 5000);
   const found = overview ? problems(overview, samples, backups, tenancy?.user === user ? tenancy : undefined) : [];
   const view = VIEWS.find((each) => each.name === route.view);
+  const role = overview?.members.find((member) => member.id === overview.memberId)?.clusterRole ?? "PRIMARY";
   const needsLogin = error instanceof CallError && error.needsLogin;
 
   useLayoutEffect(() => {
@@ -106,6 +107,13 @@ function App() {
     </aside>
     <main class="stack" key=${user}>
       ${!dialog && html`<${Throttled} />`}
+      ${
+        role !== "PRIMARY" &&
+        route.view !== "cluster" &&
+        html`<${Notice} level="warning" title=${`This cluster is ${role === "FENCED" ? "fenced" : "a standby"}, so it takes no writes.`}>
+        <a href=${link("cluster")}>Cluster</a> says how old its data are.
+      <//>`
+      }
       ${
         error &&
         !needsLogin &&

@@ -2,6 +2,8 @@
 import { count, duration, hexId, number, size } from "../shared/format.js";
 import { STALE_SECONDS } from "./backups.js";
 
+/** The backup of an idle primary notes the time once a minute. */
+const STANDBY_SILENCE_SECONDS = 150;
 /** @import {Member, Overview, Tenancy, Tenant} from "../shared/api.js" */
 /** @import {Backup} from "./backups.js" */
 /** @import {Sample} from "./samples.js" */
@@ -40,15 +42,21 @@ function* ofCluster({ members, leaderId, alarms }, samples) {
   const leader = members.find((member) => member.id === leaderId);
   if (leader?.clusterRole === "FENCED") {
     yield error(
-      "This cluster is fenced after a failover, so it refuses writes.",
-      "Use the new primary. `kelvin standby status` shows from which revision on the two differ.",
+      "This cluster is fenced, so it refuses writes.",
+      leader.standbyProblem || "Use the primary. `kelvin standby follow TARGET` makes this cluster its standby.",
     );
   } else if (leader?.clusterRole === "STANDBY") {
-    const lag =
-      leader.standbyLagMillis < 0 ? "has no copy yet" : `is ${duration(leader.standbyLagMillis / 1000)} behind`;
+    const lagSeconds = leader.standbyLagMillis / 1000;
+    const silent = lagSeconds < 0 || lagSeconds > STANDBY_SILENCE_SECONDS;
     yield warning(
-      `This cluster is a standby, so it refuses writes. It ${lag}.`,
-      leader.standbyProblem || "`kelvin standby promote` opens it.",
+      `This cluster is a standby, so it refuses writes. It ${lagSeconds < 0 ? "has no copy yet" : `is ${duration(lagSeconds)} behind`}.`,
+      [
+        leader.standbyProblem,
+        silent &&
+          "Nothing arrives. See that `kelvin standby follow TARGET` runs here, and `kelvin backup run TARGET` at the primary.",
+      ]
+        .filter(Boolean)
+        .join(". ") || "Write to the primary. After its demotion, `kelvin standby promote TARGET` opens this cluster.",
     );
   }
   const migration = leader?.migration;

@@ -17,7 +17,11 @@ const showName = (name) => showKey(encode(name));
 /** @param {{dialog: () => Markup, children: Markup}} props the others are those of the button */
 function RootButton({ dialog, children, ...button }) {
   const { overview, open } = useApp();
-  return overview.root && html`<button class="plain" ...${button} onClick=${() => open(dialog())}>${children}</button>`;
+  return (
+    overview.root &&
+    !overview.readOnly &&
+    html`<button class="plain" ...${button} onClick=${() => open(dialog())}>${children}</button>`
+  );
 }
 
 export function UsersView() {

@@ -6,6 +6,7 @@ import dev.kelvin.proto.migration.ReplayRequest;
 import dev.kelvin.proto.standby.Demotion;
 import dev.kelvin.proto.standby.Failover;
 import dev.kelvin.proto.standby.InstallRequest;
+import dev.kelvin.proto.standby.PrimaryRecord;
 import dev.kelvin.proto.standby.Progress;
 import dev.kelvin.proto.standby.Promotion;
 import dev.kelvin.proto.standby.StandbyState;
@@ -23,6 +24,7 @@ public final class StandbyMethods {
   public static final Method<Demotion, StandbyState> DEMOTE = change("Demote");
   public static final Method<Promotion, StandbyState> PROMOTE = change("Promote");
   public static final Method<Failover, StandbyState> FENCE = change("Fence");
+  public static final Method<PrimaryRecord, StandbyState> BIND = change("Bind");
   public static final Method<InstallRequest, StandbyState> INSTALL = change("Install");
   public static final Method<Progress, StandbyState> REPORT = change("Report");
 

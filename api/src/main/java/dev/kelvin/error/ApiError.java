@@ -229,7 +229,11 @@ public record ApiError(int code, String text) {
           "this cluster is a standby, and serves only serializable reads; use the primary, or see kelvin standby promote");
   public static final ApiError FENCED =
       failedPrecondition(
-          "this cluster is fenced after a failover, and serves only serializable reads; use the new primary");
+          "this cluster is fenced, and serves only serializable reads; use the primary, or see kelvin standby status");
+  public static final ApiError UNCONFIRMED =
+      new ApiError(
+          UNAVAILABLE,
+          "kelvin: this cluster has been away, and a standby may have taken over; it serves when its backup agent has checked that, or two minutes after its start");
   public static final ApiError NOT_STANDBY = failedPrecondition("this cluster is no standby");
 
   // Downgrades.
@@ -294,6 +298,7 @@ public record ApiError(int code, String text) {
               WAITING,
               STARTING,
               FORMING,
+              UNCONFIRMED,
               DAMAGED,
               DISK_FULL,
               REMOVED)

@@ -26,7 +26,9 @@ public enum Feature {
   /** A store has them from its first restore, recovery or failover on. */
   SKIPPED_REVISIONS(1, 9, 32),
   /** Members prove to each other that they are members. */
-  PEER_PROOFS(1, 9, 0);
+  PEER_PROOFS(1, 9, 0),
+  /** A cluster knows the record that says who is primary, and takes events in parts. */
+  PRIMARY_RECORD(1, 9, 0);
 
   /** The format of new clusters. */
   public static final int NEWEST_CLUSTER_FORMAT = all(Feature::clusterFormat).max().orElseThrow();

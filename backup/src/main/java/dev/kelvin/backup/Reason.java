@@ -31,6 +31,8 @@ public enum Reason {
   DIFFERS,
   FENCED,
   NOT_DEMOTED,
+  NOT_HOME,
+  TWO_PRIMARIES,
   FAILED;
 
   public boolean isHealthy() {

@@ -37,6 +37,11 @@ public final class BackupCommands {
           "Encrypts for these public keys of age, or for none. Default: those that the destination remembers.");
   static final Option IDENTITY =
       Option.value("--identity", "FILE", "Secret keys of age, to read an encrypted backup.");
+  static final Option WORK_DIRECTORY =
+      Option.value(
+          "--work-dir",
+          "DIRECTORY",
+          "For temporary files of three times the size of the data. Default: TMPDIR, or /tmp.");
   private static final Option TIMELINE =
       Option.value("--timeline", "ID", "Only the backups of this cluster, as list shows it.");
   private static final String RETENTION = "How far back a restore must reach, as 7d or 36h.";
@@ -88,13 +93,7 @@ public final class BackupCommands {
   }
 
   static <A> Command<A> withTarget(Command<A> command) {
-    return command
-        .with(S3.toArray(Option[]::new))
-        .with(
-            Option.value(
-                "--work-dir",
-                "DIRECTORY",
-                "For temporary files of three times the size of the data. Default: TMPDIR, or /tmp."));
+    return command.with(S3.toArray(Option[]::new)).with(WORK_DIRECTORY);
   }
 
   static <A> Command<A> withResult(Command<A> command) {
@@ -175,6 +174,9 @@ public final class BackupCommands {
                   Option.flag(
                       "--optional", "Succeeds without a file if TARGET has no backup at all."),
                   Option.flag("--overwrite", "Replaces the file of --output if it exists."),
+                  Option.flag(
+                      "--copy",
+                      "The cluster from the file takes writes, also if TARGET has had a standby. Give it another destination."),
                   Option.flag(
                       "--once",
                       "Fails if TARGET has the backups of a cluster that was restored from the same moment."),

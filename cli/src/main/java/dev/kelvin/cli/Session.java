@@ -262,6 +262,10 @@ public final class Session implements AutoCloseable {
     return hex;
   }
 
+  public Optional<Credentials> credentials() {
+    return credentials;
+  }
+
   public Client client() {
     if (client == null) {
       client = client(endpoints, timeout);

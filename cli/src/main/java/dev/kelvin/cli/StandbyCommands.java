@@ -21,7 +21,9 @@ public final class StandbyCommands {
     FOLLOW,
     STATUS,
     DEMOTE,
-    PROMOTE
+    PROMOTE,
+    DRILL,
+    MOVE
   }
 
   private StandbyCommands() {}
@@ -39,7 +41,7 @@ public final class StandbyCommands {
                 Option.value(
                     "--timeline",
                     "ID",
-                    "Follows this timeline, as kelvin backup list shows it. Data of another one are discarded."));
+                    "Follows this timeline, and discards what the cluster has beyond it. The status says when this is needed."));
     var status =
         Command.of(
             "status", "", actions.apply(Verb.STATUS), "Shows the role of a cluster, and its lag.");
@@ -63,7 +65,11 @@ public final class StandbyCommands {
                 "Opens a standby for writes, after its primary was demoted.",
                 TARGET)
             .with(
-                Option.value("--wait", "DURATION", "10s", "How long to wait for the demotion."),
+                Option.value(
+                    "--wait",
+                    "DURATION",
+                    "10s",
+                    "How long to wait for the demotion. With --force: for a silent destination, by default 30s."),
                 Option.flag(
                     "--force",
                     "Fails over: opens the standby with what it has, and fences the primary."),
@@ -75,13 +81,33 @@ public final class StandbyCommands {
                 Option.flag(
                     "--keep-root-password",
                     "Gives root the standby's own password, in place of the primary's."));
+    var drill =
+        Command.of(
+                "drill",
+                "[SERVER_OPTION]...",
+                actions.apply(Verb.DRILL),
+                "Serves a copy of a standby for reads and writes, until Ctrl-C. The standby goes on following.",
+                "Options of kelvin server go after two dashes: kelvin standby drill -- --memory 4GiB")
+            .with(
+                Option.value(
+                    "--listen", "HOST:PORT", "127.0.0.1:12379", "Where the copy serves clients."),
+                BackupCommands.WORK_DIRECTORY);
+    var move =
+        Command.of(
+                "move",
+                "TARGET",
+                actions.apply(Verb.MOVE),
+                "Makes TARGET the home of a primary: the destination that says who is primary.")
+            .with(Option.flag("--yes", "Does not ask."));
     return Command.group(
         "standby",
         SUMMARY,
         complete(withTarget(follow)),
         complete(status),
         complete(demote),
-        complete(withTarget(promote)));
+        complete(withTarget(promote)),
+        complete(drill),
+        complete(withTarget(move)));
   }
 
   private static <A> Command<A> withTarget(Command<A> command) {

@@ -133,6 +133,12 @@ public final class Plugin {
                     "Opens a standby without its primary. It shows what the standby has, and asks.")
                 .with(SwitchCommands.YES, Wait.TIMEOUT),
             Command.of(
+                    "drill",
+                    "CLUSTER",
+                    bound.apply(RestoreCommand::drill),
+                    "Creates CLUSTER-drill, a copy of a standby that takes writes. The standby goes on following.")
+                .with(RestoreCommand.DRY_RUN, Wait.TIMEOUT),
+            Command.of(
                     "report",
                     "CLUSTER",
                     bound.apply(ReportCommand::run),

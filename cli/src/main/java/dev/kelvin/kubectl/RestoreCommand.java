@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
-/** The command {@code restore}. It changes no cluster that exists. */
+/** The commands {@code restore} and {@code drill}. They change no cluster that exists. */
 @NullMarked
 final class RestoreCommand {
   static final Option DRY_RUN =
@@ -18,7 +18,30 @@ final class RestoreCommand {
   private RestoreCommand() {}
 
   static int run(Given given, Session session, Kubectl kubectl) throws IOException {
-    var manifest = RestoreManifest.of(given, session, kubectl);
+    return create(RestoreManifest.of(given, session, kubectl), given, session, kubectl);
+  }
+
+  static int drill(Given given, Session session, Kubectl kubectl) throws IOException {
+    var standby = Cluster.named(given.parameter(0), kubectl);
+    if (!standby.resource().text("status.role").equals("Standby")
+        || !standby.resource().has("status.standby.revision")) {
+      throw new FailedException(
+          Exit.FAILURE, standby.name() + " is no standby, or has no copy of the data yet");
+    }
+    var name = Kubectl.checkedName(standby.name() + "-drill");
+    if (kubectl.find(Cluster.TYPE, name).isPresent()) {
+      throw new FailedException(
+          Exit.FAILURE, "an earlier drill goes on; end it with: kubectl delete kv " + name);
+    }
+    var manifest = RestoreManifest.ofDrill(name, standby, session);
+    session.say(
+        "applications reach the copy with the Secret %1$s-app; end the drill with: kubectl delete kv %1$s"
+            .formatted(name));
+    return create(manifest, given, session, kubectl);
+  }
+
+  private static int create(Tree manifest, Given given, Session session, Kubectl kubectl)
+      throws IOException {
     requireUnused(manifest.name(), kubectl.beside(manifest));
     if (given.flag(DRY_RUN.name())) {
       session.println(manifest.toString());
@@ -28,6 +51,9 @@ final class RestoreCommand {
     var wait = new Wait(given, session);
     for (; !cluster.is("Ready"); cluster = cluster.reread()) {
       cluster.requireUnstalled();
+      if (cluster.resource().condition("Ready").text("reason").equals("AwaitsDemotion")) {
+        throw new FailedException(Exit.FAILURE, cluster.name() + ": " + cluster.explain("Ready"));
+      }
       wait.pause(cluster.progress());
     }
     var restored = cluster.resource().at("status.restored");

@@ -1,7 +1,6 @@
 package dev.kelvin.kubectl;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import dev.kelvin.cli.Exit;
 import dev.kelvin.cli.FailedException;
 import dev.kelvin.cli.Moment;
@@ -65,14 +64,32 @@ final class RestoreManifest {
           Exit.FAILURE,
           source.name() + " has no spec.backup; give a manifest that has it with --filename");
     }
-    var spec = source.effective().at("spec").json().getAsJsonObject();
-    spec.remove("recovery");
-    spec.remove("paused");
-    spec.remove("hibernate");
-    spec.add("bootstrap", Tree.of(Map.of("fromBackup", fromBackup(given, source))).json());
+    var manifest = of(name, source, fromBackup(given, source), session);
     if (given.has(REPLICAS.name())) {
-      spec.addProperty("replicas", given.integer(REPLICAS.name()));
+      manifest
+          .at("spec")
+          .json()
+          .getAsJsonObject()
+          .addProperty("replicas", given.integer(REPLICAS.name()));
     }
+    return manifest;
+  }
+
+  /** A copy of a standby's state, whose volumes end with it. */
+  static Tree ofDrill(String name, Cluster standby, Session session) {
+    var from = origin(standby);
+    from.addProperty("at", standby.resource().text("status.standby.revision"));
+    from.addProperty("timeline", standby.resource().text("status.standby.timeline"));
+    var manifest = of(name, standby, from, session);
+    manifest.at("spec.storage").json().getAsJsonObject().addProperty("whenDeleted", "Delete");
+    return manifest;
+  }
+
+  private static Tree of(String name, Cluster source, JsonObject from, Session session) {
+    var spec = source.effective().at("spec").json().getAsJsonObject();
+    List.of("recovery", "paused", "hibernate", "standby", "standbyTimeline", "failover")
+        .forEach(spec::remove);
+    spec.add("bootstrap", Tree.of(Map.of("fromBackup", from)).json());
     if (!name.equals(source.name())) {
       new Placement(source, name).adapt(new Tree(spec).at("pod"));
       var owned = ONLY_FOR_THE_ORIGINAL.stream().filter(source.effective()::has).toList();
@@ -119,14 +136,18 @@ final class RestoreManifest {
     return new Cluster(kubectl, clusters.getFirst());
   }
 
-  private static JsonObject fromBackup(Given given, Cluster source) {
+  private static JsonObject origin(Cluster source) {
     var from = new JsonObject();
     from.add("target", source.resource().at("spec.backup.target").json());
-    from.add(
-        "identitySecretName",
-        given.has(IDENTITY.name())
-            ? new JsonPrimitive(given.text(IDENTITY.name()))
-            : source.resource().at("spec.backup.identitySecretName").json());
+    from.add("identitySecretName", source.resource().at("spec.backup.identitySecretName").json());
+    return from;
+  }
+
+  private static JsonObject fromBackup(Given given, Cluster source) {
+    var from = origin(source);
+    if (given.has(IDENTITY.name())) {
+      from.addProperty("identitySecretName", given.text(IDENTITY.name()));
+    }
     // The ID in the status is no default: a saved one is outdated, and a cluster can have lost its
     // data.
     if (given.has(TIMELINE.name())) {

@@ -6,6 +6,7 @@ import dev.kelvin.cli.Table;
 import dev.kelvin.commandline.Given;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -99,10 +100,12 @@ final class StatusCommand {
       table.row("Security:", "open: everybody who can connect may read and write");
     }
     var backup = status.at("backup");
+    var target =
+        backup.has("target") ? backup.text("target") : cluster.text("spec.backup.target.url");
     table.row(
         "Backup:",
         cluster.has("spec.backup")
-            ? (stale ? UNKNOWN : backupState(cluster)) + ", " + cell(backup.text("target"))
+            ? (stale ? UNKNOWN : backupState(cluster)) + ", " + cell(target)
             : "none");
     if (backup.has("restorableTo")) {
       table.row(
@@ -138,6 +141,9 @@ final class StatusCommand {
   private static String backupState(Tree cluster) {
     if (cluster.condition("Hibernated").is("status")) {
       return "stopped";
+    }
+    if (List.of("Standby", "Fenced").contains(cluster.text("status.role"))) {
+      return "up to the primary";
     }
     if (!cluster.is("status.backup.healthy")) {
       return "not healthy";

@@ -21,6 +21,7 @@ import dev.kelvin.proto.care.RecoverRequest;
 import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.proto.standby.Demotion;
 import dev.kelvin.proto.standby.StandbyCommand;
+import dev.kelvin.store.command.CommandCodec;
 import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Member;
@@ -148,6 +149,7 @@ public final class NodeAdmin implements AdminService.Life {
         Demotion.newBuilder()
             .setIfBackedUp(true)
             .setIfNew(true)
+            .setEndsRecord(CommandCodec.endsRecord(group.store().journal(), node.cluster()))
             .setTimeMillis(System.currentTimeMillis());
     if (!request.getRootPassword().isEmpty()) {
       var hash = Base64.getDecoder().decode(hash(request.getRootPassword()));

@@ -17,6 +17,7 @@ import dev.kelvin.runtime.Node;
 import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Standbys;
 import dev.kelvin.trace.Trace;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,10 @@ public final class Admission {
   /** Fewer than the replica takes. An owner gets seven eighths of what the others leave. */
   private static final int MAX_BARRIERS = 16_000;
 
+  /** A backup agent that stays away must not keep a primary closed. */
+  private static final Duration CONFIRMATION_LIMIT = Duration.ofMinutes(2);
+
+  private final long startNanos = System.nanoTime();
   private final Node node;
   private final Access access;
   private final Shares shares;
@@ -233,10 +238,26 @@ public final class Admission {
         && reader.revision() < reader.journal().getMigration().getSourceRevision();
   }
 
-  /** Returns why the cluster is no primary, as far as this member knows. */
-  @Nullable ApiError roleRefusal() {
+  /** Returns why the cluster does not serve as a primary, as far as this member knows. */
+  public @Nullable ApiError roleRefusal() {
     var member = node.member();
-    return member.isEmpty() ? null : Standbys.refusal(member.get().reader().journal());
+    if (member.isEmpty()) {
+      return null;
+    }
+    return isUnconfirmed()
+        ? ApiError.UNCONFIRMED
+        : Standbys.refusal(member.get().reader().journal());
+  }
+
+  /** Whether this member has just come back, with a primary that may have been replaced. */
+  boolean isUnconfirmed() {
+    return node.awayMillis() > Standbys.WATCHED_MILLIS
+        && System.nanoTime() - startNanos < CONFIRMATION_LIMIT.toNanos()
+        && node.member()
+            .filter(
+                member ->
+                    Standbys.isUnwatched(member.reader().journal(), System.currentTimeMillis()))
+            .isPresent();
   }
 
   void barrier(Share share, Exchange exchange, Runnable action) {

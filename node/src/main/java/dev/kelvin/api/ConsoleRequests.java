@@ -18,6 +18,7 @@ import dev.kelvin.store.Reader;
 import dev.kelvin.store.model.Catalog;
 import dev.kelvin.store.model.Effort;
 import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.model.Standbys;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -157,7 +158,9 @@ public final class ConsoleRequests {
         OverviewResponse.newBuilder()
             .setUser(rights.client().user())
             .setRoot(root)
-            .setReadOnly(rights.writable().ceiling(ByteString.EMPTY) == null)
+            .setReadOnly(
+                !Standbys.isPrimary(reader.journal())
+                    || rights.writable().ceiling(ByteString.EMPTY) == null)
             .setClusterId(node.clusterId())
             .setMemberId(node.memberId())
             .setLeader(own.getLeader())

@@ -1,6 +1,5 @@
 package dev.kelvin.api;
 
-import com.google.common.base.Ascii;
 import com.google.protobuf.MessageLite;
 import dev.kelvin.api.call.Exchange;
 import dev.kelvin.api.check.Access;
@@ -22,6 +21,7 @@ import dev.kelvin.store.model.Effort;
 import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Outcome;
 import dev.kelvin.store.model.Past;
+import dev.kelvin.store.model.Standbys;
 import java.security.SecureRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
@@ -29,8 +29,6 @@ import org.jspecify.annotations.NullMarked;
 /** Answers the calls for the past of a cluster, as {@link RequestHandler} does those for keys. */
 @NullMarked
 public final class HistoryRequests {
-  /** The store writes its holds with each batch. */
-  private static final int MAX_DESTINATION_CHARS = 256;
 
   /** The longest value of most clusters. A page with a longer one takes more memory afterwards. */
   private static final int USUAL_VALUE_BYTES = 1536 << 10;
@@ -173,7 +171,7 @@ public final class HistoryRequests {
     var payload =
         request.toBuilder()
             .setTimeMillis(System.currentTimeMillis())
-            .setDestination(Ascii.truncate(request.getDestination(), MAX_DESTINATION_CHARS, "…"))
+            .setDestination(Standbys.destination(request.getDestination()))
             .build()
             .toByteArray();
     // No entry of a later format may get into the log of a cluster that has not switched.

@@ -13,9 +13,11 @@ import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.proto.history.JournalRecord;
 import dev.kelvin.proto.journal.JournalState;
 import dev.kelvin.proto.migration.ReplayRequest;
+import dev.kelvin.proto.standby.Binding;
 import dev.kelvin.proto.standby.Demotion;
 import dev.kelvin.proto.standby.Failover;
 import dev.kelvin.proto.standby.InstallRequest;
+import dev.kelvin.proto.standby.PrimaryRecord;
 import dev.kelvin.proto.standby.Progress;
 import dev.kelvin.proto.standby.Promotion;
 import dev.kelvin.proto.standby.StandbyCommand;
@@ -79,19 +81,38 @@ public final class StandbyRequests {
             .setRoomBytes(
                 reachableBytes < 0 ? -1 : Math.max(0, reachableBytes - reader.sizeOnDisk()))
             .setMaxLeases(maxLeases())
+            .setMaxEventBytes(requests.limits().maxRequestBytes())
+            .addAllRestoredFrom(reader.provenance().getClusterIdsList())
+            .addAllRecoveredFrom(node.cluster().ancestors())
+            .setUnused(reader.revision() == 1 && reader.leaseCount() == 0)
+            .setOwnRootPassword(!reader.auth().localRootHash().isEmpty())
             .build());
   }
 
   public void demote(Demotion request, Exchange exchange) {
+    boolean endsRecord =
+        node.member()
+            .filter(member -> CommandCodec.endsRecord(member.reader().journal(), node.cluster()))
+            .isPresent();
     var settled =
         Demotion.newBuilder()
             .setIfBackedUp(request.getIfBackedUp())
             .setIfNew(request.getIfNew())
+            .setEndsRecord(endsRecord)
             .setTimeMillis(System.currentTimeMillis());
     change(StandbyCommand.newBuilder().setDemotion(settled), exchange);
   }
 
+  public void bind(PrimaryRecord request, Exchange exchange) {
+    var binding = Binding.newBuilder().setRecord(request).setTimeMillis(System.currentTimeMillis());
+    change(StandbyCommand.newBuilder().setBinding(binding), exchange);
+  }
+
   public void promote(Promotion request, Exchange exchange) {
+    if (request.getClusterId() != 0 && request.getClusterId() != node.clusterId()) {
+      exchange.refuse(ApiError.OTHER_CLUSTER);
+      return;
+    }
     long nowMillis = System.currentTimeMillis();
     int version = Feature.SKIPPED_REVISIONS.commandVersion();
     // A failover must not wait for the upgrade of the last member.
@@ -146,7 +167,11 @@ public final class StandbyRequests {
     try {
       var request =
           Payloads.parse(ReplayRequest.parser(), UnsafeByteOperations.unsafeWrap(payload));
-      var settled = request.toBuilder();
+      var settled =
+          request.toBuilder()
+              .setExtended(
+                  request.getRecordsList().stream()
+                      .anyMatch(entry -> entry.hasEventPart() || entry.hasPrimaryRecord()));
       settled.getMirrorBuilder().setTimeMillis(System.currentTimeMillis());
       propose(CommandKind.REPLAY, settled.build(), fault(request, reader), exchange);
     } catch (InvalidProtocolBufferException e) {

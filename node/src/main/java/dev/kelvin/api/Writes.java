@@ -21,6 +21,8 @@ import dev.kelvin.store.apply.ReadOnlyTxn;
 import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.command.PutWithTtl;
 import dev.kelvin.store.model.Effort;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,10 @@ import org.jspecify.annotations.Nullable;
 public final class Writes {
   /** A change that a primary has taken grows on its way. The transport limits its size. */
   private static final Limits MIRRORED = new Limits(Integer.MAX_VALUE, 1);
+
+  /** What the backup agent needs to confirm or to fence a primary. */
+  private static final Set<CommandKind> OF_AGENTS =
+      EnumSet.of(CommandKind.HOLD, CommandKind.STANDBY);
 
   private final Node node;
   private final Limits limits;
@@ -201,6 +207,9 @@ public final class Writes {
   private void check(Write write, @Nullable ApiError fault, Exchange exchange, Runnable action) {
     var request = write.request();
     var error = admission.admit(exchange, false);
+    if (error == null && !OF_AGENTS.contains(write.kind()) && admission.isUnconfirmed()) {
+      error = ApiError.UNCONFIRMED;
+    }
     if (error == null) {
       error = fault;
     }

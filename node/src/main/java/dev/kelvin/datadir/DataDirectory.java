@@ -3,6 +3,7 @@ package dev.kelvin.datadir;
 import dev.kelvin.error.FileErrors;
 import dev.kelvin.space.DiskSize;
 import dev.kelvin.space.Volume;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -20,6 +21,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
 /**
@@ -177,6 +179,17 @@ public final class DataDirectory implements AutoCloseable {
 
   public Path raft() {
     return path.resolve("raft");
+  }
+
+  /** How long ago the log was last written; 0 if there is none. */
+  public long logAgeMillis() {
+    long nowMillis = System.currentTimeMillis();
+    return nowMillis
+        - Stream.ofNullable(raft().toFile().listFiles())
+            .flatMap(Stream::of)
+            .mapToLong(File::lastModified)
+            .max()
+            .orElse(nowMillis);
   }
 
   public Path store() {

@@ -45,7 +45,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Describes the requests that concern no keys, on the client port and the peer port. */
 @NullMarked
-final class Administration {
+public final class Administration {
   private Administration() {}
 
   static Description describe(MessageLite request) {
@@ -116,7 +116,8 @@ final class Administration {
         });
   }
 
-  private static Map<String, String> names(AuthCommand command) {
+  /** Returns the user and the role that a command concerns, under these words. */
+  public static Map<String, String> names(AuthCommand command) {
     return switch (command.getRequestCase()) {
       case USER_ADD -> Map.of("user", command.getUserAdd().getName());
       case USER_DELETE -> Map.of("user", command.getUserDelete().getName());
@@ -155,7 +156,7 @@ final class Administration {
     };
   }
 
-  private static String tenant(TenantCommand command) {
+  public static String tenant(TenantCommand command) {
     return switch (command.getRequestCase()) {
       case ADD -> command.getAdd().getName();
       case SET -> command.getSet().getName();

@@ -107,4 +107,7 @@ public interface Node {
 
   /** Milliseconds since this node last knew a leader; 0 on the leader; -1 if it never knew one. */
   long leaderSilenceMillis();
+
+  /** How long this node had not written its log when it started. */
+  long awayMillis();
 }

@@ -67,6 +67,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
 
   private final Consumer<Throwable> fatal;
   private final DataDirectory directory;
+  private final long awayMillis;
   private final NodeLog nodeLog;
 
   /** One thread for the Raft core and all messages between members. */
@@ -120,6 +121,11 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
     }
   }
 
+  @Override
+  public long awayMillis() {
+    return awayMillis;
+  }
+
   private NodeRuntime(
       NodeConfig config,
       DataDirectory directory,
@@ -128,6 +134,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
     super(config, Phase.of(directory.identity()), passwords);
     this.admin = new NodeAdmin(this, others, passwords);
     this.directory = directory;
+    awayMillis = directory.logAgeMillis();
     this.fatal =
         cause -> {
           try {

@@ -6,6 +6,7 @@ import dev.kelvin.proto.etcdserverpb.HashKVRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.history.HistoryStatus;
+import dev.kelvin.proto.history.Provenance;
 import dev.kelvin.proto.journal.JournalState;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.request.Description;
@@ -160,6 +161,9 @@ public interface Reader {
 
   /** Returns all users and roles. Reads only memory. */
   AuthState auth();
+
+  /** From which clusters the store was restored. Reads the disk. */
+  Provenance provenance();
 
   /**
    * Returns the number of leases before the first that has a key outside of a set. A lease that

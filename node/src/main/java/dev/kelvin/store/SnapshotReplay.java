@@ -10,6 +10,7 @@ import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.proto.history.JournalPosition;
 import dev.kelvin.proto.history.JournalRecord;
 import dev.kelvin.proto.history.Mark;
+import dev.kelvin.proto.history.Provenance;
 import dev.kelvin.proto.journal.JournalState;
 import dev.kelvin.proto.migration.MigrationPhase;
 import dev.kelvin.proto.migration.MigrationState;
@@ -166,16 +167,17 @@ public final class SnapshotReplay implements AutoCloseable {
    * Prepares the state for a new cluster. No page may follow.
    *
    * @param revision those up to it are skipped, as {@link RevisionBump} describes it; 0 for none
-   * @param replacedIds other clusters in whose place the new one is founded
-   * @param highestRevision the highest that they or this one are known to have reached
+   * @param more what the file is to say beside the provenance of the snapshot
    */
-  public void finish(long revision, List<Long> replacedIds, long highestRevision) {
+  public void finish(long revision, Provenance more) {
     long revisions = Math.max(0, revision - reader().revision());
-    if (revisions == 0 && replacedIds.isEmpty() && highestRevision <= store.revision()) {
+    if (revisions == 0
+        && !more.hasRole()
+        && more.getClusterIdsCount() == 0
+        && more.getHighestRevision() <= store.revision()) {
       return;
     }
-    var provenance = store.provenance().toBuilder().setHighestRevision(highestRevision);
-    provenance.addAllClusterIds(replacedIds);
+    var provenance = store.provenance().toBuilder().mergeFrom(more);
     store.flush();
     store.close();
     ClosedStore.change(

@@ -289,7 +289,8 @@ public final class Store implements StateMachine, Reader {
     return read(source -> work.apply(new CatalogRows(source)));
   }
 
-  Provenance provenance() {
+  @Override
+  public Provenance provenance() {
     return read(source -> ProvenanceRow.decode(source.get(ProvenanceRow.KEY)));
   }
 

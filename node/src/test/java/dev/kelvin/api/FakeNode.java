@@ -180,6 +180,11 @@ public final class FakeNode implements Node {
   }
 
   @Override
+  public long awayMillis() {
+    return 0;
+  }
+
+  @Override
   public long leaderSilenceMillis() {
     return silence;
   }

@@ -25,6 +25,7 @@ import dev.kelvin.proto.etcdserverpb.ResponseHeader;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.etcdserverpb.TxnResponse;
 import dev.kelvin.proto.history.HistoryStatus;
+import dev.kelvin.proto.history.Provenance;
 import dev.kelvin.proto.journal.JournalState;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.proto.users.AuthCommand;
@@ -348,6 +349,11 @@ public final class FakeStore implements Reader {
             .takeWhile(
                 id -> leaseKeys.getOrDefault(id, List.of()).stream().allMatch(keys::contains))
             .count();
+  }
+
+  @Override
+  public Provenance provenance() {
+    return Provenance.getDefaultInstance();
   }
 
   @Override

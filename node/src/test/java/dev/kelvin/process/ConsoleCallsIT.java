@@ -9,6 +9,8 @@ import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.proto.console.ConsoleGrpc;
 import dev.kelvin.proto.console.FolderRequest;
 import dev.kelvin.proto.console.OverviewRequest;
+import dev.kelvin.proto.standby.Demotion;
+import dev.kelvin.proto.standby.StandbyGrpc;
 import dev.kelvin.store.Feed;
 import java.nio.file.Path;
 import java.util.List;
@@ -65,6 +67,16 @@ class ConsoleCallsIT {
         node.get("/v1/kv/k?json")
             .body()
             .contains("\"lease\":9007199254740993,\"leaseId\":\"9007199254740993\""));
+  }
+
+  @Test
+  void aStandbyOffersNoWrite() {
+    start("--bootstrap");
+    var channel = node.kv().getChannel();
+    var console = ConsoleGrpc.newBlockingStub(channel);
+    assertFalse(console.overview(OverviewRequest.getDefaultInstance()).getReadOnly());
+    StandbyGrpc.newBlockingStub(channel).demote(Demotion.newBuilder().setIfNew(true).build());
+    assertTrue(console.overview(OverviewRequest.getDefaultInstance()).getReadOnly());
   }
 
   @Test

@@ -90,7 +90,7 @@ class EveryCallIT {
       Auth/RoleList Auth/RoleDelete Auth/RoleGrantPermission Auth/RoleRevokePermission
           Console/Top History/Events Tenants/Add Tenants/Set Tenants/Remove
       History/Versions History/Snapshot History/Hold History/Changes History/Digest Migration/Status Migration/Replay
-      Standby/Status Standby/Demote Standby/Promote Standby/Fence Standby/Replay Standby/Install Standby/Report""");
+      Standby/Status Standby/Demote Standby/Promote Standby/Fence Standby/Bind Standby/Replay Standby/Install Standby/Report""");
 
   /** The status is brief, and tells only health and version. */
   private static final Map<String, Rule> PEER_PORT =

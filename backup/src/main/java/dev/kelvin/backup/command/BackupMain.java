@@ -74,6 +74,8 @@ public final class BackupMain {
           case STATUS -> (_, session, output) -> StandbyActions.status(session, output);
           case DEMOTE -> StandbyActions::demote;
           case PROMOTE -> withTarget(StandbyActions::promote, true);
+          case MOVE -> withTarget(StandbyActions::move, true);
+          case DRILL -> Drill::run;
         };
     return (given, session) -> execute(task, given, session);
   }

@@ -2,6 +2,7 @@ package dev.kelvin.backup.command;
 
 import com.google.common.base.Splitter;
 import com.google.common.net.HostAndPort;
+import dev.kelvin.auth.AuthState;
 import dev.kelvin.backup.repository.Codec;
 import dev.kelvin.backup.repository.TargetSettings;
 import dev.kelvin.backup.storage.DirectoryTarget;
@@ -11,6 +12,8 @@ import dev.kelvin.backup.storage.Target;
 import dev.kelvin.backup.writer.Policy;
 import dev.kelvin.backup.writer.Schedule;
 import dev.kelvin.cli.BackupCommands;
+import dev.kelvin.cli.Session;
+import dev.kelvin.client.Credentials;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
@@ -104,6 +107,14 @@ record Options(Given given, Map<String, String> environment) {
       // The exception below reports it.
     }
     throw new UsageException("--s3-endpoint: must be https://HOST[:PORT] or http://HOST[:PORT]");
+  }
+
+  /** The password with which the command logs in, if it does so as root. */
+  static Optional<String> rootPassword(Session session) {
+    return session
+        .credentials()
+        .filter(user -> user.name().equals(AuthState.ROOT))
+        .map(Credentials::password);
   }
 
   Codec codec() throws IOException {

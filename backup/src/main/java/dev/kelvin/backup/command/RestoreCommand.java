@@ -5,6 +5,8 @@ import static dev.kelvin.store.model.JournalPositions.isBefore;
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Condition;
 import dev.kelvin.backup.Reason;
+import dev.kelvin.backup.primary.Records;
+import dev.kelvin.backup.primary.Succession;
 import dev.kelvin.backup.repository.Losses;
 import dev.kelvin.backup.repository.Point;
 import dev.kelvin.backup.repository.Timeline;
@@ -18,12 +20,14 @@ import dev.kelvin.cli.Moment;
 import dev.kelvin.cli.PrefixRestore;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
+import dev.kelvin.proto.history.Provenance;
 import dev.kelvin.store.snapshot.RevisionBump;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -37,13 +41,15 @@ final class RestoreCommand {
   private static final String OPTIONAL = "--optional";
   private static final String OVERWRITE = "--overwrite";
   private static final String ONCE = "--once";
+  private static final String COPY = "--copy";
 
   record Restored(
       String timeline,
       long revision,
       Instant time,
       @Nullable Long bumpedRevision,
-      @Nullable Long comparedRevision) {}
+      @Nullable Long comparedRevision,
+      @Nullable String role) {}
 
   private final Context context;
   private final Optional<Moment> at;
@@ -94,7 +100,9 @@ final class RestoreCommand {
       return context.output().success(new Condition(Reason.NO_BACKUP, none), none);
     }
     var all = context.repository().timelines();
-    var timeline = new TimelineChoice(context.repository(), context.select(all)).choose(at);
+    boolean copy = bump > 0 || context.options().flag(COPY, "KELVIN_RESTORE_COPY");
+    var records = records(copy);
+    var timeline = choose(context.select(all), records);
     try (var store = restore(timeline)) {
       var point = store.point();
       if (context.options().flag(ONCE, "KELVIN_RESTORE_ONCE")) {
@@ -115,9 +123,53 @@ final class RestoreCommand {
               .filter(id -> !id.equals(timeline.id()))
               .map(Timeline::numberOf)
               .toList();
-      store.save(file, bumped == null ? 0 : bumped, others, highest);
-      return context.output().success(result(timeline, point, store, bumped), text);
+      var provenance = Provenance.newBuilder().addAllClusterIds(others).setHighestRevision(highest);
+      var primary = records.flatMap(Succession::current).filter(_ -> !copy);
+      if (primary.isPresent()) {
+        var reached = store.replay().reached();
+        boolean chosen = at.isPresent() || context.given().has("--timeline");
+        var original = store.replay().reader().journal().getStandby();
+        var role =
+            Succession.roleOfRestore(
+                primary.get(), original, Timeline.numberOf(timeline.id()), reached, chosen);
+        role.getProgressBuilder().setCompleteMillis(point.time().toEpochMilli());
+        provenance.setRole(role).setSequence(reached.getSequence());
+        context
+            .output()
+            .note(
+                "this destination has had a standby, so a cluster from this file takes no writes; kelvin standby promote --force then makes it the primary, and kelvin standby follow a standby. For a cluster of its own, restore with "
+                    + COPY);
+      }
+      store.save(file, bumped == null ? 0 : bumped, provenance.build());
+      var word = primary.map(_ -> provenance.getRole().getRole().name().toLowerCase(Locale.ROOT));
+      return context.output().success(result(timeline, point, store, bumped, word), text);
     }
+  }
+
+  /** A copy can do without them. */
+  private Optional<Succession> records(boolean copy) throws IOException {
+    try {
+      return Optional.of(new Records(context.repository()).read());
+    } catch (BackupException e) {
+      if (copy && e.reason() == Reason.DAMAGED) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /** The newest state is that of the primary. */
+  private Timeline choose(List<Timeline> timelines, Optional<Succession> records)
+      throws IOException {
+    var ofPrimary =
+        records.flatMap(read -> read.all().reversed().stream().findFirst()).stream()
+            .filter(_ -> at.isEmpty())
+            .map(record -> Timeline.idOf(record.getTimelineId()))
+            .flatMap(id -> timelines.stream().filter(timeline -> timeline.id().equals(id)))
+            .findFirst();
+    return ofPrimary.isPresent()
+        ? ofPrimary.get()
+        : new TimelineChoice(context.repository(), timelines).choose(at);
   }
 
   /** A request that was left in a manifest must not undo what its first restore has begun. */
@@ -150,17 +202,22 @@ final class RestoreCommand {
   }
 
   private static Restored result(
-      Timeline timeline, Point point, RestoredStore store, @Nullable Long bumped) {
+      Timeline timeline,
+      Point point,
+      RestoredStore store,
+      @Nullable Long bumped,
+      Optional<String> role) {
     return new Restored(
         timeline.id(),
         point.revision(),
         point.time(),
         bumped,
-        store.comparedRevision().orElse(null));
+        store.comparedRevision().orElse(null),
+        role.orElse(null));
   }
 
   private int toCluster() throws IOException {
-    context.options().refuse(Stream.of(BUMP, OPTIONAL, OVERWRITE, ONCE), OUTPUT);
+    context.options().refuse(Stream.of(BUMP, OPTIONAL, OVERWRITE, ONCE, COPY), OUTPUT);
     if (at.isEmpty()) {
       throw new UsageException(
           "--prefix needs --at TIME|REVISION; kelvin backup list shows what there is");
@@ -179,7 +236,7 @@ final class RestoreCommand {
           prefixRestore.run(
               (key, end) -> new StoreCursor(store.replay().reader(), key, end, 0),
               point.revision());
-      context.output().writeResultFile(result(timeline, point, store, null));
+      context.output().writeResultFile(result(timeline, point, store, null, Optional.empty()));
       return exit;
     }
   }

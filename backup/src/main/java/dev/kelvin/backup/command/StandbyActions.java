@@ -2,11 +2,14 @@ package dev.kelvin.backup.command;
 
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Reason;
+import dev.kelvin.backup.primary.RecordWatch;
+import dev.kelvin.backup.primary.Site;
+import dev.kelvin.backup.primary.Standing;
+import dev.kelvin.backup.primary.Takeover;
 import dev.kelvin.backup.repository.Point;
 import dev.kelvin.backup.repository.Timeline;
 import dev.kelvin.backup.standby.Following;
 import dev.kelvin.backup.standby.ForcedPromotion;
-import dev.kelvin.backup.standby.Standing;
 import dev.kelvin.backup.standby.Switchover;
 import dev.kelvin.cli.Durations;
 import dev.kelvin.cli.Exit;
@@ -19,6 +22,7 @@ import dev.kelvin.commandline.UsageException;
 import dev.kelvin.proto.standby.Failover;
 import dev.kelvin.proto.standby.Promotion;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
@@ -37,6 +41,9 @@ final class StandbyActions {
   /** The backup of an idle primary notes the time once a minute. */
   private static final int SILENCE_SECONDS = 150;
 
+  /** How long a failover waits for a destination that sends nothing. */
+  private static final Duration SILENCE_LIMIT = Duration.ofSeconds(30);
+
   /** The result of all commands. What does not apply to the role is null. */
   record Summary(
       String role,
@@ -48,6 +55,7 @@ final class StandbyActions {
       @Nullable Boolean handedOver,
       @Nullable Long comparedRevision,
       @Nullable Point failover,
+      @Nullable String home,
       @Nullable String reason,
       @Nullable String message) {}
 
@@ -70,19 +78,28 @@ final class StandbyActions {
         "last equal digest",
         summary.comparedRevision() == null ? null : "revision " + summary.comparedRevision());
     lines.put("failover at", summary.failover());
+    lines.put("home", summary.home());
     lines.put(
         "problem", summary.reason() == null ? null : summary.reason() + ": " + summary.message());
-    if (summary.reason() == null
-        && summary.time() != null
-        && cluster.lagSeconds() > SILENCE_SECONDS) {
-      lines.put("problem", "nothing arrives; see that standby follow and backup run are running");
-    }
+    lines.put("next step", advice(cluster));
     lines.values().removeIf(Objects::isNull);
     return output.success(
         summary,
         lines.entrySet().stream()
             .map(line -> "%-18s %s".formatted(line.getKey(), line.getValue()))
             .collect(Collectors.joining("\n")));
+  }
+
+  private static @Nullable String advice(Standing cluster) {
+    if (cluster.state().getRecovered()) {
+      return "the recovered cluster opens when kelvin backup run has reached its home; if that is lost, use kelvin standby promote --force";
+    }
+    if (cluster.isFenced()) {
+      return Takeover.fenced().getMessage();
+    }
+    return !cluster.isPrimary() && (!cluster.hasData() || cluster.lagSeconds() > SILENCE_SECONDS)
+        ? "nothing arrives; see that kelvin standby follow runs here, and kelvin backup run at the primary"
+        : null;
   }
 
   private static Summary summary(Standing cluster) {
@@ -99,7 +116,8 @@ final class StandbyActions {
         behind ? cluster.lagSeconds() : null,
         behind ? state.getHandedOver() : null,
         progress.getMatchedRevision() == 0 ? null : progress.getMatchedRevision(),
-        state.hasFailover() ? pointOf(state.getFailover()) : null,
+        state.getFailover().getRevision() == 0 ? null : pointOf(state.getFailover()),
+        cluster.hasHome() ? state.getRecord().getHome().getPlace() : null,
         troubled ? progress.getReason() : null,
         troubled ? progress.getMessage() : null);
   }
@@ -123,7 +141,11 @@ final class StandbyActions {
       throw new UsageException(
           "--timeline: must be 16 hex digits, as kelvin backup list shows them");
     }
-    var cluster = new Following(context.repository(), clients(context), log(context)).run(timeline);
+    var cluster =
+        new Following(context.repository(), clients(context), log(context))
+            .run(
+                timeline.map(Timeline::numberOf).orElse(0L),
+                Options.rootPassword(context.session()));
     return context.output().success(summary(cluster), "The cluster was promoted.");
   }
 
@@ -147,17 +169,14 @@ final class StandbyActions {
             .setKeepRootPassword(given.flag("--keep-root-password"))
             .build();
     var client = context.session().client();
-    var before = Standing.of(client);
-    if (before.isPrimary() && before.state().getEpoch() == 0) {
-      throw new BackupException(
-          Reason.CLUSTER_REFUSED,
-          "this cluster is no standby; give the --endpoints of the standby");
-    }
-    if (before.isPrimary()) {
-      return context.output().success(summary(before), "This cluster is the primary already.");
-    }
     if (force) {
-      return failOver(context, before, request);
+      return failOver(context, request, given.has("--wait") ? limit : SILENCE_LIMIT);
+    }
+    if (Standing.of(client).isPrimary()) {
+      var cluster = RecordWatch.of(context.repository()).look(Site.of(client)).cluster();
+      if (cluster.isPrimary()) {
+        return isPrimary(context, cluster);
+      }
     }
     var after = Switchover.promote(context.repository(), client, request, limit, log(context));
     return context
@@ -168,57 +187,87 @@ final class StandbyActions {
                 .formatted(after.position().getRevision()));
   }
 
-  private static int failOver(Context context, Standing before, Promotion request)
-      throws IOException {
-    if (!before.hasData()) {
+  private static int isPrimary(Context context, Standing cluster) throws IOException {
+    if (cluster.state().getEpoch() == 0) {
       throw new BackupException(
-          Reason.NO_BACKUP,
-          "this standby has no copy of the data yet; kelvin standby follow makes it");
+          Reason.CLUSTER_REFUSED,
+          "this cluster is no standby; give the --endpoints of the standby");
     }
+    return context.output().success(summary(cluster), "This cluster is the primary already.");
+  }
+
+  private static int failOver(Context context, Promotion request, Duration silenceLimit)
+      throws IOException {
     var output = context.output();
     var client = context.session().client();
-    var promotion = new ForcedPromotion(context.repository(), client, clients(context));
-    var trouble = promotion.catchUp();
+    var promotion = new ForcedPromotion(context.repository(), client, silenceLimit, log(context));
+    var unchecked = promotion.catchUp();
     var standby = Standing.of(client);
-    long epoch = standby.state().getEpoch() + 1;
-    if (standby.isPrimary() || (request.getEpoch() != 0 && request.getEpoch() != epoch)) {
-      throw standby.isPrimary()
-          ? new BackupException(Reason.FAILED, "this cluster was promoted meanwhile")
-          : standby.otherEpoch();
+    if (standby.isPrimary()) {
+      return isPrimary(context, standby);
     }
+    if (!standby.hasData()) {
+      throw new BackupException(
+          Reason.NO_BACKUP,
+          "this standby has no copy of the data"
+              + unchecked.map(why -> ": " + why.message()).orElse(""));
+    }
+    standby.nextEpoch(request);
     output.note(
-        "this standby has %s from timeline %s, which is %.0f s old"
+        "this cluster has %s from timeline %s, which is %.0f s old"
             .formatted(standby.point(), standby.timeline(), standby.lagSeconds()));
-    trouble.ifPresent(why -> output.note("the backup may have later changes: " + why));
     output.note(
-        "a failover loses all later writes, fences the primary, and has all watchers start again");
-    confirm(context.given());
+        standby.isFenced()
+            ? "it is fenced, so it takes nothing from the backup"
+            : unchecked
+                .map(why -> "the backup may have later changes: " + why.message())
+                .orElse("the backup lists no later changes"));
+    output.note(
+        "a failover loses all later changes of keys, users, tenants and leases, fences the primary, and has all watchers start again");
+    confirm(context.given(), "Fail over?");
 
-    var state = promotion.open(request.toBuilder().setEpoch(epoch).build());
-    var failover = state.getFailover();
-    promotion
-        .announce(failover)
+    var forced = promotion.open(standby, request);
+    forced
+        .unrecorded()
         .ifPresent(
             why ->
                 output.note(
-                    "the old primary is not fenced yet (%s); stop its clients. kelvin backup run for this cluster fences it when the target is back"
-                        .formatted(why)));
+                    "the old primary is not fenced yet (%s); stop its clients. kelvin backup run for this cluster fences it when the destination is back"
+                        .formatted(why.message())));
+    var failover = forced.primary().state().getFailover();
     return output.success(
-        summary(standby.promoted(state)),
+        summary(forced.primary()),
         "Failed over with %s. The cluster takes writes, in the new timeline %s."
             .formatted(pointOf(failover), Timeline.idOf(failover.getSuccessorId())));
   }
 
-  private static void confirm(Given given) throws IOException {
+  static int move(Context context) throws IOException {
+    var site = Site.of(context.session().client());
+    var place = context.repository().place();
+    context
+        .output()
+        .note(
+            "after a move, a failover through the old destination does not fence this cluster; have all standbys follow "
+                + place);
+    confirm(context.given(), "Move the record?");
+    boolean moved = new Takeover(RecordWatch.of(context.repository()), site).move();
+    return context
+        .output()
+        .success(
+            summary(site.standing()),
+            (moved ? "The home is now %s." : "The home is %s already.").formatted(place));
+  }
+
+  private static void confirm(Given given, String question) throws IOException {
     if (given.flag("--yes")) {
       return;
     }
     if (!Terminal.isThere()) {
       throw new UsageException(
-          "the standby stays closed, because there is no terminal to ask; add --yes");
+          "nothing was changed, because there is no terminal to ask; add --yes");
     }
-    if (!Terminal.confirms("Fail over?")) {
-      throw new FailedException(Exit.FAILURE, "not confirmed; the standby stays closed");
+    if (!Terminal.confirms(question)) {
+      throw new FailedException(Exit.FAILURE, "not confirmed; nothing was changed");
     }
   }
 }

@@ -1,7 +1,9 @@
 package dev.kelvin.backup.command;
 
 import dev.kelvin.backup.BackupException;
+import dev.kelvin.backup.Condition;
 import dev.kelvin.backup.Reason;
+import dev.kelvin.backup.primary.RecordWatch;
 import dev.kelvin.backup.repository.DigestObject;
 import dev.kelvin.backup.repository.SnapshotSummary;
 import dev.kelvin.backup.repository.TargetSettings.Memory;
@@ -25,6 +27,10 @@ final class WriteCommands {
     var repository = context.repository();
     var settings = context.options().settings();
     try (var cluster = new Cluster(context.session().client())) {
+      if (cluster.standing().isPresent()) {
+        var verdict = RecordWatch.of(repository).look(cluster.site());
+        verdict.warning().map(Condition::message).ifPresent(context.output()::note);
+      }
       var status = cluster.status();
       if (status.getStandby().getRole() != ClusterRole.PRIMARY) {
         throw new BackupException(

@@ -5,16 +5,15 @@ import dev.kelvin.backup.JsonOutput;
 import dev.kelvin.backup.Reason;
 import dev.kelvin.proto.standby.Failover;
 import java.io.IOException;
-import java.util.LinkedHashSet;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The notes by which a failover tells the other clusters that it has left their timeline. */
+/** Reads the notes that the failovers of 0.5.0 have left in a target. */
 @NullMarked
-public record Failovers(Repository repository) {
+public record Failovers(Texts texts) {
   private record Note(long revision, @Nullable String successor, long epoch, long completeMillis) {}
 
   /**
@@ -24,7 +23,7 @@ public record Failovers(Repository repository) {
    */
   public Optional<Failover> from(long timelineId) throws IOException {
     var name = name(timelineId);
-    return repository
+    return texts
         .readText(name)
         .map(
             text -> {
@@ -44,31 +43,14 @@ public record Failovers(Repository repository) {
             });
   }
 
-  /** Returns a timeline, and those to which one failover after the other has led from there. */
-  public List<Long> succession(long timelineId) throws IOException {
-    var ids = new LinkedHashSet<Long>();
+  /** Returns the timeline to which one failover after the other has led from this one. */
+  public long lastSuccessor(long timelineId) throws IOException {
+    var seen = new HashSet<Long>();
     long id = timelineId;
-    while (ids.add(id)) {
+    while (seen.add(id)) {
       id = from(id).map(Failover::getSuccessorId).orElse(id);
     }
-    return List.copyOf(ids);
-  }
-
-  /**
-   * Writes the note of a failover, unless it is there. If another standby was first, the note
-   * fences that one.
-   */
-  public void announce(Failover failover) throws IOException {
-    var ids = succession(failover.getTimelineId());
-    if (!ids.contains(failover.getSuccessorId())) {
-      var note =
-          new Note(
-              failover.getRevision(),
-              Timeline.idOf(failover.getSuccessorId()),
-              failover.getEpoch(),
-              failover.getCompleteMillis());
-      repository.writeText(name(ids.getLast()), JsonOutput.of(note));
-    }
+    return id;
   }
 
   private static String name(long timelineId) {

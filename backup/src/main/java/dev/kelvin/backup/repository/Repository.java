@@ -42,7 +42,7 @@ import org.jspecify.annotations.NullMarked;
  * Thread-safe.
  */
 @NullMarked
-public record Repository(Target target, Codec codec, WorkDirectory work) {
+public record Repository(Target target, Codec codec, WorkDirectory work) implements Texts {
   private static final int CHECKSUM_DIGITS = 32;
 
   /** The source of a snapshot or a part. */
@@ -66,6 +66,13 @@ public record Repository(Target target, Codec codec, WorkDirectory work) {
   /** One timeline, which can be empty. */
   public Timeline timeline(String id) throws IOException {
     return Timeline.of(id, list(id + "/"));
+  }
+
+  /** Where the objects of a timeline end; empty if it has none. */
+  public Optional<JournalPosition> end(long timelineId) throws IOException {
+    return Optional.of(timeline(Timeline.idOf(timelineId)))
+        .filter(timeline -> !timeline.objects().isEmpty())
+        .map(timeline -> timeline.extent().through());
   }
 
   /** The parts and bundles of a timeline that begin at a revision or later. */
@@ -97,7 +104,7 @@ public record Repository(Target target, Codec codec, WorkDirectory work) {
     return names(name.substring(0, name.lastIndexOf('/') + 1)).contains(name);
   }
 
-  List<String> names(String folder) throws IOException {
+  private List<String> names(String folder) throws IOException {
     var names = new ArrayList<String>();
     target.list(folder, (name, _) -> names.add(name));
     return names;
@@ -174,8 +181,21 @@ public record Repository(Target target, Codec codec, WorkDirectory work) {
     }
   }
 
-  /** Returns empty if there is no such object. */
-  Optional<String> readText(String name) throws IOException {
+  @Override
+  public String place() {
+    return target.place();
+  }
+
+  @Override
+  public boolean createText(String name, String text) throws IOException {
+    try (var file = work.file()) {
+      Files.writeString(file.path(), text + "\n");
+      return target.create(name, file.path());
+    }
+  }
+
+  @Override
+  public Optional<String> readText(String name) throws IOException {
     try (var file = work.file()) {
       return target.download(name, file.path())
           ? Optional.of(new String(Files.readAllBytes(file.path()), StandardCharsets.UTF_8))

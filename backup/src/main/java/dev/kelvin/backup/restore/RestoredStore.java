@@ -21,13 +21,13 @@ import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.proto.history.JournalPosition;
 import dev.kelvin.proto.history.Lineage;
 import dev.kelvin.proto.history.Mark;
+import dev.kelvin.proto.history.Provenance;
 import dev.kelvin.store.SnapshotReplay;
 import dev.kelvin.store.snapshot.BadSnapshotFileException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -263,10 +263,9 @@ public final class RestoredStore implements AutoCloseable {
    * Writes a snapshot file, and closes this store. The file gets its name when a cluster that is
    * founded from it has the state of this store.
    *
-   * @param bumpedRevision and the further parameters as for {@link SnapshotReplay#finish}
+   * @param bumpedRevision and the provenance as for {@link SnapshotReplay#finish}
    */
-  public void save(Path file, long bumpedRevision, List<Long> replacedIds, long highestRevision)
-      throws IOException {
+  public void save(Path file, long bumpedRevision, Provenance provenance) throws IOException {
     progress.accept("Reading all keys for a digest");
     var state =
         compared != null && compared.getNow().getPosition().equals(replay.reached())
@@ -275,7 +274,7 @@ public final class RestoredStore implements AutoCloseable {
     var expected = state.toBuilder();
     var position = expected.getNowBuilder().getPositionBuilder();
     position.setRevision(Math.max(position.getRevision(), bumpedRevision));
-    replay.finish(bumpedRevision, replacedIds, highestRevision);
+    replay.finish(bumpedRevision, provenance);
     AtomicFile.write(
         file,
         out ->

@@ -23,7 +23,7 @@ public final class TimelineChoice {
   private final List<Timeline> timelines;
   private final Map<String, Descent> descents = new HashMap<>();
 
-  /** Those that a failover has left for another one in the target. */
+  /** Those that a failover of 0.5.0 has left for another one in the target. */
   private final Set<String> left = new HashSet<>();
 
   /** Takes the timelines in the order of their ends. */
@@ -79,6 +79,16 @@ public final class TimelineChoice {
     return begun.stream()
         .filter(other -> covering.contains(other) || areStrangers(covering.getLast(), other))
         .toList();
+  }
+
+  /** Whether two timelines have one origin. */
+  public boolean areRelated(Timeline one, Timeline other) {
+    return timelines.stream()
+        .anyMatch(origin -> stemsFrom(one, origin) && stemsFrom(other, origin));
+  }
+
+  private boolean stemsFrom(Timeline timeline, Timeline origin) {
+    return timeline.id().equals(origin.id()) || descends(timeline, origin);
   }
 
   private boolean areStrangers(Timeline one, Timeline other) {

@@ -10,6 +10,7 @@ import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.backup.repository.StoredObject;
 import dev.kelvin.backup.repository.Timeline;
 import dev.kelvin.proto.history.Lineage;
+import dev.kelvin.proto.history.Provenance;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -64,7 +65,7 @@ public record Verification(List<String> faults, boolean restored, Optional<Long>
     Optional<Long> compared = Optional.empty();
     try (var store = Restore.run(repository, timeline, Optional.empty(), progress, faults::add);
         var file = repository.work().file()) {
-      store.save(file.path(), 0, List.of(), 0);
+      store.save(file.path(), 0, Provenance.getDefaultInstance());
       restored = true;
       compared = store.comparedRevision();
     } catch (BackupException e) {

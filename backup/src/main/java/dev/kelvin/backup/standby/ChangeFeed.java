@@ -1,7 +1,9 @@
 package dev.kelvin.backup.standby;
 
+import dev.kelvin.auth.AuthState;
 import dev.kelvin.backup.Condition;
 import dev.kelvin.backup.Reason;
+import dev.kelvin.backup.primary.Standing;
 import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.backup.repository.Timeline;
 import dev.kelvin.backup.restore.Chain;
@@ -9,8 +11,10 @@ import dev.kelvin.backup.restore.MismatchException;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.StandbyMethods;
 import dev.kelvin.proto.history.JournalPosition;
+import dev.kelvin.proto.history.JournalRecord;
 import dev.kelvin.proto.history.Lineage;
 import dev.kelvin.proto.migration.ReplayRequest;
+import dev.kelvin.proto.standby.Progress;
 import dev.kelvin.store.command.PageReplay;
 import dev.kelvin.store.command.ReplayRequests;
 import dev.kelvin.store.model.JournalPositions;
@@ -28,6 +32,13 @@ final class ChangeFeed {
 
   private static final JournalPosition NO_LIMIT =
       JournalPositions.of(Long.MAX_VALUE, Long.MAX_VALUE, 0);
+
+  private static final Progress LOCKED_OUT =
+      Progress.newBuilder()
+          .setReason(Reason.CLUSTER_REFUSED.code())
+          .setMessage(
+              "the primary has changed how root logs in; start kelvin standby follow with --user root and the primary's password")
+          .build();
 
   /**
    * How a run has ended.
@@ -71,6 +82,9 @@ final class ChangeFeed {
             position.getRevision(),
             () -> ThreadLocalRandom.current().nextLong() | 1,
             request -> send(request, standby));
+    if (standby.status().getMaxEventBytes() > 0) {
+      requests.splitEventsBeyond(standby.status().getMaxEventBytes());
+    }
     var pages = new PageReplay(position, requests);
     var chain = new Chain(repository, timeline);
     long deadlineNanos = System.nanoTime() + LONGEST_RUN.toNanos();
@@ -94,6 +108,11 @@ final class ChangeFeed {
     return new Result(pages.position(), paused, fault);
   }
 
+  private static boolean canLockOut(JournalRecord entry) {
+    var change = entry.getUserChange();
+    return change.hasEnable() || change.getUserChangePassword().getName().equals(AuthState.ROOT);
+  }
+
   /** The records of a group take effect with its last request, which has none. */
   private void send(ReplayRequest.Builder request, Standing standby) {
     if (request.getGroup() == 0 || request.getPart() == 0) {
@@ -103,6 +122,13 @@ final class ChangeFeed {
         .setSourceClusterId(standby.timelineId())
         .getMirrorBuilder()
         .setAfterSequence(appliedSequence);
+    if (!standby.status().getOwnRootPassword()
+        && request.getRecordsList().stream().anyMatch(ChangeFeed::canLockOut)) {
+      // The next report withdraws this, if there can be one.
+      client.call(
+          StandbyMethods.REPORT,
+          LOCKED_OUT.toBuilder().setTimelineId(standby.timelineId()).build());
+    }
     client.call(StandbyMethods.REPLAY, request.build());
     for (var entry : request.getRecordsList()) {
       sequence = Math.max(sequence, entry.getSequence());

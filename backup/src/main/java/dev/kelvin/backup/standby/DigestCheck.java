@@ -4,6 +4,7 @@ import static dev.kelvin.store.model.JournalPositions.isBefore;
 
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Reason;
+import dev.kelvin.backup.primary.Standing;
 import dev.kelvin.backup.repository.DigestObject;
 import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.backup.repository.Timeline;

@@ -1,16 +1,21 @@
 package dev.kelvin.backup.standby;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import dev.kelvin.auth.AuthState;
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Condition;
 import dev.kelvin.backup.Reason;
-import dev.kelvin.backup.repository.Failovers;
+import dev.kelvin.backup.primary.RecordWatch;
+import dev.kelvin.backup.primary.Site;
+import dev.kelvin.backup.primary.Standing;
 import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.backup.repository.Timeline;
 import dev.kelvin.client.Client;
+import dev.kelvin.client.Method;
 import dev.kelvin.client.NoEndpointException;
 import dev.kelvin.client.ServerException;
-import dev.kelvin.client.StandbyMethods;
+import dev.kelvin.proto.etcdserverpb.AuthUserChangePasswordRequest;
+import dev.kelvin.proto.history.Guard;
 import dev.kelvin.proto.standby.Demotion;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,25 +36,28 @@ public record Following(Repository repository, Supplier<Client> clients, Consume
   /**
    * Returns when the cluster is promoted.
    *
-   * @param timelineId the timeline that somebody has asked for
+   * @param timelineId the timeline that somebody has asked for; or 0
+   * @param rootPassword with which the clients log in, if they do so as root
    */
-  public Standing run(Optional<String> timelineId) throws IOException {
+  public Standing run(long timelineId, Optional<String> rootPassword) throws IOException {
+    var watch = RecordWatch.of(repository);
     try (var client = clients.get()) {
-      bind(client);
+      becomeStandby(watch, Site.of(client));
     }
-    var scope = new Replicator.Scope(timelineId, true, true);
+    var scope = new Replicator.Scope(timelineId, true);
     var said = "";
     int refusals = 0;
     while (true) {
       // A new client reads the certificates again.
       try (var client = clients.get()) {
-        var replicator = new Replicator(repository, client, clients, scope, log);
+        var replicator = new Replicator(repository, watch, client, clients, scope, log);
         while (true) {
           var round = replicator.step();
           refusals = 0;
           if (round.standby().isPrimary()) {
             return round.standby();
           }
+          rootPassword.ifPresent(password -> keep(password, round.standby(), client));
           var following = "following timeline " + round.standby().timeline();
           said =
               say(
@@ -82,23 +90,39 @@ public record Following(Repository repository, Supplier<Client> clients, Consume
     return text;
   }
 
-  /** A primary changes its role only if the target can be read, so a mistyped one does no harm. */
-  private void bind(Client client) throws IOException {
-    var cluster = Standing.of(client);
+  /**
+   * A standby whose primary has enabled authentication must outlast a change of root's password.
+   */
+  private static void keep(String rootPassword, Standing standby, Client client) {
+    if (!standby.status().getOwnRootPassword()
+        && standby.status().getHistory().getGuard() == Guard.USERS) {
+      client.call(
+          Method.USER_CHANGE_PASSWORD,
+          AuthUserChangePasswordRequest.newBuilder()
+              .setName(AuthState.ROOT)
+              .setPassword(rootPassword)
+              .build());
+    }
+  }
+
+  /** A primary changes its role only if the target is fit, so a mistyped one does no harm. */
+  private void becomeStandby(RecordWatch watch, Site site) throws IOException {
+    if (!site.standing().isPrimary()) {
+      return;
+    }
+    var cluster = watch.look(site).cluster();
     if (!cluster.isPrimary()) {
       return;
     }
     var ids = repository.timelines().stream().map(Timeline::id).toList();
-    var failover = new Failovers(repository).from(cluster.timelineId());
-    if (failover.isPresent()) {
-      client.call(StandbyMethods.FENCE, failover.get());
-    } else if (ids.equals(List.of(cluster.timeline()))) {
+    if (cluster.hasHome() || ids.equals(List.of(cluster.timeline()))) {
       throw new BackupException(
           Reason.NOT_DEMOTED,
-          "this cluster is the primary of %s; give the --endpoints of the standby, or run kelvin standby demote first"
-              .formatted(repository.target().url()));
-    } else {
-      client.call(StandbyMethods.DEMOTE, Demotion.newBuilder().setIfNew(true).build());
+          "this cluster is the primary; give the --endpoints of the standby, or run kelvin standby demote first");
     }
+    watch.records().requireConditions();
+    // Some buckets cannot list from a name on.
+    repository.changesFrom(cluster.timeline(), 1);
+    site.demote(Demotion.newBuilder().setIfNew(true).build());
   }
 }

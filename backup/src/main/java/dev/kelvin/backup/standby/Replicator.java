@@ -7,6 +7,9 @@ import com.google.common.collect.Comparators;
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Condition;
 import dev.kelvin.backup.Reason;
+import dev.kelvin.backup.primary.Course;
+import dev.kelvin.backup.primary.RecordWatch;
+import dev.kelvin.backup.primary.Standing;
 import dev.kelvin.backup.repository.BackupObject;
 import dev.kelvin.backup.repository.Marks;
 import dev.kelvin.backup.repository.Repository;
@@ -19,6 +22,7 @@ import dev.kelvin.client.StandbyMethods;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.history.JournalPosition;
 import dev.kelvin.proto.history.Mark;
+import dev.kelvin.proto.standby.StandbyStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,10 +58,11 @@ final class Replicator {
    */
   record Round(Standing standby, boolean current, Optional<Condition> trouble) {}
 
-  /** What a round may do beside the replay of changes. */
-  record Scope(Optional<String> timelineId, boolean copies, boolean compares) {}
+  /** The timeline that somebody has asked for, or 0, and whether to compare digests. */
+  record Scope(long timelineId, boolean compares) {}
 
   private final Repository repository;
+  private final RecordWatch watch;
   private final Client client;
   private final Scope scope;
   private final Consumer<String> log;
@@ -65,7 +70,9 @@ final class Replicator {
   private final DigestCheck digests;
   private final Guards guards;
 
-  private TimelineSurvey survey = new TimelineSurvey(Timeline.of("", List.of()), Optional.empty());
+  private TimelineSurvey survey =
+      new TimelineSurvey(Course.Way.STAY, Timeline.of("", List.of()), Optional.empty());
+  private Standing surveyed = new Standing(StandbyStatus.getDefaultInstance());
   private Instant nextSurvey = Instant.MIN;
   private Optional<JournalPosition> stuckAt = Optional.empty();
   private Instant stuckSince = Instant.MIN;
@@ -79,11 +86,13 @@ final class Replicator {
 
   Replicator(
       Repository repository,
+      RecordWatch watch,
       Client client,
       Supplier<Client> clients,
       Scope scope,
       Consumer<String> log) {
     this.repository = repository;
+    this.watch = watch;
     this.client = client;
     this.scope = scope;
     this.log = log;
@@ -93,7 +102,7 @@ final class Replicator {
   }
 
   /** Has the next round list the whole target. */
-  void surveyNext() {
+  private void surveyNext() {
     nextSurvey = Instant.MIN;
   }
 
@@ -129,13 +138,19 @@ final class Replicator {
   }
 
   private boolean advance(Standing standby) throws IOException {
-    var timeline = list(standby);
+    if (!list(standby)) {
+      return false;
+    }
+    var timeline = survey.timeline();
+    if (survey.way() == Course.Way.STAY) {
+      return true;
+    }
     guards.require(timeline, standby.status().getHistory(), true);
-    if (!standby.hasData() || !timeline.id().equals(standby.timeline())) {
+    if (survey.way() == Course.Way.COPY) {
       copy(standby, timeline, usable(standby, timeline));
       return false;
     }
-    if (standby.progress().getDifferingRevision() != 0 && scope.copies()) {
+    if (standby.progress().getDifferingRevision() != 0) {
       // It takes no more changes, or it would be ahead of each new snapshot.
       surveyNext();
       var mending = reaching(standby, timeline);
@@ -157,17 +172,26 @@ final class Replicator {
     return false;
   }
 
-  private Timeline list(Standing standby) throws IOException {
+  /** Returns false if the role of the standby has changed meanwhile. */
+  private boolean list(Standing standby) throws IOException {
     var known = survey.timeline();
-    if (Instant.now().isAfter(nextSurvey) || !known.id().equals(standby.timeline())) {
-      survey = TimelineSurvey.of(repository, client, standby, scope.timelineId());
-      nextSurvey = Instant.now().plus(SURVEY_INTERVAL);
-    } else {
+    if (Instant.now().isBefore(nextSurvey) && standby.hasRoleOf(surveyed) && isQuiet(standby)) {
       var objects = new HashSet<>(known.all());
       objects.addAll(repository.changesFrom(known.id(), standby.position().getRevision()));
-      survey = new TimelineSurvey(Timeline.of(known.id(), objects), survey.notice());
+      survey = new TimelineSurvey(survey.way(), Timeline.of(known.id(), objects), survey.notice());
+      return true;
     }
-    return survey.timeline();
+    var next = TimelineSurvey.of(repository, watch, client, standby, scope.timelineId());
+    survey = next.orElse(survey);
+    surveyed = standby;
+    nextSurvey = next.isPresent() ? Instant.now().plus(SURVEY_INTERVAL) : Instant.MIN;
+    return next.isPresent();
+  }
+
+  /** A demoted cluster goes on as soon as the record names its successor. */
+  private boolean isQuiet(Standing standby) throws IOException {
+    return survey.way() != Course.Way.STAY
+        || watch.records().read().current().equals(Optional.of(standby.state().getRecord()));
   }
 
   /** Revisions never go back, because the standby's watchers would miss events. */
@@ -204,7 +228,7 @@ final class Replicator {
         timeline.snapshots().stream()
             .filter(snapshot -> isBefore(position, snapshot.extent().through()))
             .toList();
-    if (scope.copies() && !later.isEmpty()) {
+    if (!later.isEmpty()) {
       if (Instant.now().isAfter(stuckSince.plus(STUCK_LIMIT))) {
         copy(standby, timeline, later);
       }
@@ -220,7 +244,7 @@ final class Replicator {
     throw new BackupException(
         fault.reason(),
         fault.message()
-            + (later.isEmpty() && fault.reason() == Reason.DAMAGED
+            + (fault.reason() == Reason.DAMAGED
                 ? "; the standby goes on from the next snapshot, which kelvin backup save takes now"
                 : ""));
   }
@@ -228,25 +252,24 @@ final class Replicator {
   private void copy(Standing standby, Timeline timeline, List<BackupObject> snapshots)
       throws IOException {
     surveyNext();
-    if (!scope.copies()) {
-      throw new BackupException(
-          Reason.NEWER_TIMELINE,
-          "the standby would need a new copy, from timeline " + timeline.id());
-    }
     if (snapshots.equals(failedSnapshots) && Instant.now().isBefore(nextCopy)) {
       throw new BackupException(copyFailure.reason(), copyFailure.message());
     }
     var newest = snapshots.getLast();
     var text =
         "copying the snapshot at %s from timeline %s, %s"
-            .formatted(newest.extent().end(), timeline.id(), Bytes.size(newest.bytes()));
+                .formatted(newest.extent().end(), timeline.id(), Bytes.size(newest.bytes()))
+            + (standby.hasData()
+                ? ", in place of revision %d of timeline %s"
+                    .formatted(standby.position().getRevision(), standby.timeline())
+                : ", in place of all users, roles and tenants of the new cluster");
     if (!snapshots.equals(failedSnapshots)) {
       log.accept(text);
       report(standby, Optional.of(new Condition(Reason.COPYING, text)));
       copyPause = STUCK_LIMIT;
     }
     try {
-      new SnapshotCopy(repository, client, log).run(timeline, snapshots);
+      new SnapshotCopy(repository, client, log).run(standby, timeline, snapshots);
       failedSnapshots = List.of();
     } catch (IOException | BackupException | ServerException e) {
       if (e instanceof ServerException refusal && isOvertaken(refusal)) {

@@ -3,6 +3,7 @@ package dev.kelvin.backup.standby;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Reason;
+import dev.kelvin.backup.primary.Standing;
 import dev.kelvin.backup.repository.BackupObject;
 import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.backup.repository.Timeline;
@@ -31,7 +32,7 @@ record SnapshotCopy(Repository repository, Client client, Consumer<String> log) 
    *
    * @throws BackupException if there is none
    */
-  void run(Timeline timeline, List<BackupObject> snapshots) throws IOException {
+  void run(Standing standby, Timeline timeline, List<BackupObject> snapshots) throws IOException {
     var failures = new ArrayList<BackupException>();
     for (var snapshot : snapshots.reversed()) {
       try (var file = repository.work().file()) {
@@ -44,7 +45,7 @@ record SnapshotCopy(Repository repository, Client client, Consumer<String> log) 
           continue;
         }
         failures.forEach(failure -> log.accept(String.valueOf(failure.getMessage())));
-        send(snapshot, file.path(), leases);
+        send(standby, snapshot, file.path(), leases);
         return;
       }
     }
@@ -52,14 +53,16 @@ record SnapshotCopy(Repository repository, Client client, Consumer<String> log) 
   }
 
   /** The group is named after the snapshot, so a copy goes on where another process has left it. */
-  private void send(BackupObject snapshot, Path file, int leases) throws IOException {
+  private void send(Standing standby, BackupObject snapshot, Path file, int leases)
+      throws IOException {
     long group = HexFormat.fromHexDigitsToLong(snapshot.checksum(), 0, 16) | 1;
     long sizeBytes = Files.size(file);
     int parts = Math.toIntExact(Math.ceilDiv(sizeBytes, PART_BYTES));
-    var standby = Standing.of(client);
-    var staged = standby.status().getStaged();
+    // The requests name the state that was to be replaced, which may have changed by now.
+    var status = Standing.of(client).status();
+    var staged = status.getStaged();
     int first = staged.getGroup() == group ? staged.getParts() : 0;
-    requireRoom(standby.status(), 2 * sizeBytes - (long) first * PART_BYTES, leases);
+    requireRoom(status, 2 * sizeBytes - (long) first * PART_BYTES, leases);
 
     try (var in = Files.newInputStream(file)) {
       in.skipNBytes(Math.min(sizeBytes, (long) first * PART_BYTES));

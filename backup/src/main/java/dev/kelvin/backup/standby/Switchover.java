@@ -4,7 +4,10 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Condition;
 import dev.kelvin.backup.Reason;
-import dev.kelvin.backup.repository.Claims;
+import dev.kelvin.backup.primary.RecordWatch;
+import dev.kelvin.backup.primary.Site;
+import dev.kelvin.backup.primary.Standing;
+import dev.kelvin.backup.primary.Takeover;
 import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.StandbyMethods;
@@ -14,7 +17,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -36,8 +38,7 @@ public final class Switchover {
     while (true) {
       var cluster = Standing.of(client);
       if (cluster.isFenced()) {
-        throw new BackupException(
-            Reason.FENCED, "this cluster is fenced after a failover, and has nothing to hand over");
+        throw Takeover.fenced();
       }
       if (cluster.isPrimary()) {
         throw new BackupException(Reason.FAILED, "this cluster was promoted again meanwhile");
@@ -67,64 +68,39 @@ public final class Switchover {
   public static Standing promote(
       Repository repository, Client client, Promotion request, Duration limit, Consumer<String> log)
       throws IOException {
-    var scope = new Replicator.Scope(Optional.empty(), true, false);
-    var replicator = new Replicator(repository, client, () -> client, scope, log);
+    var watch = RecordWatch.of(repository);
+    var takeover = new Takeover(watch, Site.of(client));
+    if (Standing.of(client).isFenced()) {
+      // The record opens a recovered cluster, and no other.
+      return takeover.switchOver(request);
+    }
+    var scope = new Replicator.Scope(0, false);
+    var replicator = new Replicator(repository, watch, client, () -> client, scope, log);
     var begun = Instant.now();
     var deadline = begun.plus(limit);
-    boolean surveyed = true;
     while (true) {
       var round = replicator.step();
-      var standby = round.standby();
-      if (standby.isPrimary()) {
-        return standby;
+      if (round.standby().isPrimary()) {
+        return round.standby();
       }
       var obstacle = round.trouble();
-      if (obstacle.isEmpty() && !round.current()) {
-        deadline = Instant.now().plus(limit);
-      } else if (obstacle.isEmpty() && !standby.state().getHandedOver()) {
-        obstacle =
-            Optional.of(
-                new Condition(
-                    Reason.NOT_DEMOTED,
-                    "the primary has not been demoted; run kelvin standby demote there, or fail over with --force if it is lost"));
-      } else if (obstacle.isEmpty() && !surveyed) {
-        // A failover shows only in a survey.
-        replicator.surveyNext();
-        surveyed = true;
-        continue;
-      } else if (obstacle.isEmpty()) {
-        obstacle = claim(repository, standby, request);
-        if (obstacle.isEmpty()) {
-          var promotion = request.toBuilder().setEpoch(standby.state().getEpoch() + 1).build();
-          return standby.promoted(client.call(StandbyMethods.PROMOTE, promotion));
+      if (round.current() && round.standby().state().getHandedOver()) {
+        try {
+          return takeover.switchOver(request);
+        } catch (BackupException e) {
+          e.rethrowUnless(Reason.NOT_DEMOTED, Reason.NOT_HOME, Reason.TARGET_UNREACHABLE);
+          obstacle = obstacle.or(() -> Optional.of(Condition.of(e)));
         }
+      } else if (round.current()) {
+        obstacle = obstacle.or(() -> Optional.of(Condition.of(Takeover.notDemoted())));
+      } else if (obstacle.isEmpty()) {
+        deadline = Instant.now().plus(limit);
       }
-      surveyed = false;
-      if (obstacle.isPresent() && (standby.isFenced() || Instant.now().isAfter(deadline))) {
+      if (obstacle.isPresent() && (round.standby().isFenced() || Instant.now().isAfter(deadline))) {
         throw new BackupException(obstacle.get().reason(), obstacle.get().message());
       }
-      var pause = Instant.now().isAfter(begun.plus(QUICK_PERIOD)) ? SLOW_POLL : QUICK_POLL;
-      // Two clusters that have withdrawn their claims must not meet again.
       Uninterruptibles.sleepUninterruptibly(
-          pause.plusMillis(ThreadLocalRandom.current().nextInt(100)));
+          Instant.now().isAfter(begun.plus(QUICK_PERIOD)) ? SLOW_POLL : QUICK_POLL);
     }
-  }
-
-  private static Optional<Condition> claim(
-      Repository repository, Standing standby, Promotion request) throws IOException {
-    long epoch = standby.state().getEpoch() + 1;
-    if (request.getEpoch() != 0 && request.getEpoch() != epoch) {
-      throw standby.otherEpoch();
-    }
-    var rival =
-        new Claims(repository).claim(standby.timelineId(), epoch, standby.status().getClusterId());
-    if (rival.isPresent()) {
-      return Optional.of(
-          new Condition(
-              Reason.NOT_DEMOTED,
-              "the cluster %s has taken over from the demoted primary; demote that one, or fail over with --force if it is lost"
-                  .formatted(rival.get())));
-    }
-    return Optional.empty();
   }
 }

@@ -6,6 +6,7 @@ import dev.kelvin.backup.FullDisk;
 import dev.kelvin.backup.Reason;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -15,6 +16,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
@@ -42,6 +44,16 @@ public final class DirectoryTarget implements Target {
   @Override
   public String url() {
     return "file://" + root;
+  }
+
+  @Override
+  public String place() {
+    try {
+      return "file://" + root.toRealPath();
+    } catch (IOException e) {
+      // A failover names a directory that is lost.
+      return "file://" + root.normalize();
+    }
   }
 
   @Override
@@ -103,6 +115,23 @@ public final class DirectoryTarget implements Target {
   @Override
   public void upload(String name, Path file) throws IOException {
     write(name, out -> Files.copy(file, out));
+  }
+
+  /** A link, unlike a rename, fails if the name is taken. */
+  @Override
+  public boolean create(String name, Path file) throws IOException {
+    var unfinished = name + "." + UUID.randomUUID() + AtomicFile.UNFINISHED;
+    upload(unfinished, file);
+    try {
+      AtomicFile.sync(
+          Objects.requireNonNull(
+              Files.createLink(root.resolve(name), root.resolve(unfinished)).getParent()));
+      return true;
+    } catch (FileAlreadyExistsException e) {
+      return false;
+    } finally {
+      delete(unfinished);
+    }
   }
 
   private void write(String name, AtomicFile.Content content) throws IOException {

@@ -10,6 +10,7 @@ import dev.kelvin.backup.storage.S3Failures.Access;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,7 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /** A target in a bucket of S3, or of a store with the same API. */
@@ -38,6 +41,10 @@ public final class S3Target implements Target {
   private static final long PART_BYTES = 16 << 20;
   private static final int MAX_PARTS = 10_000;
   private static final int MAX_DELETIONS = 1_000;
+
+  /** The answers to a conditional write if the object is there, or is being written. */
+  private static final Set<Integer> NAME_TAKEN =
+      Set.of(HttpURLConnection.HTTP_PRECON_FAILED, HttpURLConnection.HTTP_CONFLICT);
 
   /** Sockets have no time limit for writing. */
   private static final AwsRequestOverrideConfiguration UPLOAD_LIMIT =
@@ -99,18 +106,33 @@ public final class S3Target implements Target {
       if (content.size() > PART_BYTES) {
         uploadInParts(prefix + name, content);
       } else {
-        var md5 = md5(content);
-        s3.putObject(
-            r ->
-                r.bucket(bucket)
-                    .key(prefix + name)
-                    .contentMD5(md5)
-                    .overrideConfiguration(UPLOAD_LIMIT),
-            RequestBody.fromFile(file));
+        put(PutObjectRequest.builder(), name, file);
       }
     } catch (SdkException e) {
       throw explain(Access.WRITE, e);
     }
+  }
+
+  @Override
+  public boolean create(String name, Path file) throws IOException {
+    try {
+      put(PutObjectRequest.builder().ifNoneMatch("*"), name, file);
+      return true;
+    } catch (SdkException e) {
+      if (e instanceof AwsServiceException refusal && NAME_TAKEN.contains(refusal.statusCode())) {
+        return false;
+      }
+      throw explain(Access.WRITE, e);
+    }
+  }
+
+  private void put(PutObjectRequest.Builder request, String name, Path file) throws IOException {
+    request
+        .bucket(bucket)
+        .key(prefix + name)
+        .contentMD5(md5(MoreFiles.asByteSource(file)))
+        .overrideConfiguration(UPLOAD_LIMIT);
+    s3.putObject(request.build(), RequestBody.fromFile(file));
   }
 
   private void uploadInParts(String key, ByteSource content) throws IOException {

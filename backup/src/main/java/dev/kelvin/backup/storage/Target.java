@@ -18,6 +18,11 @@ import org.jspecify.annotations.NullMarked;
 public interface Target extends AutoCloseable {
   String url();
 
+  /** The URL in a form that is the same for all who reach this target, and differs for a copy. */
+  default String place() {
+    return url();
+  }
+
   /** Tells this target from others, also from those with the same URL elsewhere. */
   String identity() throws IOException;
 
@@ -47,6 +52,9 @@ public interface Target extends AutoCloseable {
   }
 
   void upload(String name, Path file) throws IOException;
+
+  /** Uploads a small object unless there is one with that name. Returns whether it has. */
+  boolean create(String name, Path file) throws IOException;
 
   /** Replaces the file. Returns false if there is no such object. */
   boolean download(String name, Path file) throws IOException;

@@ -48,8 +48,24 @@ public final class BackupWriter {
 
   /** Returns after {@link #stop}. */
   public void run() {
+    var role = new RoleWatch(repository, state);
+    var record = new RepeatedTask(WriterState.Task.RECORD, state, clients, role::duty);
+    Thread.ofPlatform()
+        .daemon()
+        .name("record")
+        .start(() -> repeat(RoleWatch.INTERVAL, List.of(record)));
 
-    var renewal = new RepeatedTask(WriterState.Task.HOLD, state, clients, hold::renew);
+    // A renewal tells a primary that has been away that it may serve.
+    var renewal =
+        new RepeatedTask(
+            WriterState.Task.HOLD,
+            state,
+            clients,
+            cluster -> {
+              if (role.isInTouch()) {
+                hold.renew(cluster);
+              }
+            });
     Thread.ofPlatform().daemon().name("hold").start(() -> repeat(HOLD_INTERVAL, List.of(renewal)));
 
     var watch = new TargetWatch(repository, state, policy.settings());
@@ -61,7 +77,7 @@ public final class BackupWriter {
             onTimeline(WriterState.Task.UPKEEP, (_, catalog) -> upkeep.tidyIfDue(catalog)));
     Thread.ofPlatform().daemon().name("upkeep").start(() -> repeat(UPKEEP_INTERVAL, jobs));
 
-    var follower = new Follower(repository, state, hold, policy, watch);
+    var follower = new Follower(repository, state, hold, policy, watch, role);
     var changes =
         new RepeatedTask(
             WriterState.Task.CHANGES,

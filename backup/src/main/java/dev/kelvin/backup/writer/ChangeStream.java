@@ -38,7 +38,6 @@ final class ChangeStream {
   private final Catalog catalog;
   private final Hold hold;
   private final TargetWatch watch;
-  private final FailoverWatch failovers;
 
   /** The processes that were alive before a check that the cluster has passed. */
   private final Set<Long> checkedIds = new HashSet<>();
@@ -55,10 +54,9 @@ final class ChangeStream {
   enum Progress {
     CAUGHT_UP,
     BEHIND,
-    /**
-     * The cluster does not continue this stream. Another writer may have got further, or the
-     * cluster is no longer the primary.
-     */
+    /** The cluster is no longer the primary, and the target has all its changes. */
+    ENDED,
+    /** The cluster does not continue this stream. Another writer may have got further. */
     BROKEN
   }
 
@@ -77,14 +75,12 @@ final class ChangeStream {
       Catalog catalog,
       Hold hold,
       TargetWatch watch,
-      FailoverWatch failovers,
       Extent head,
       Lineage lineage) {
     this.repository = repository;
     this.catalog = catalog;
     this.hold = hold;
     this.watch = watch;
-    this.failovers = failovers;
     this.lineage = lineage;
     uploaded = head;
     completeAt = head.end().time();
@@ -137,7 +133,7 @@ final class ChangeStream {
     var part = new Part(cluster);
     boolean primary = part.first.getRole() == ClusterRole.PRIMARY;
     if (!primary && !part.hasChanges()) {
-      return Progress.BROKEN;
+      return Progress.ENDED;
     }
     if (part.hasChanges()) {
       watch.lookIfDue(catalog);
@@ -150,9 +146,6 @@ final class ChangeStream {
       uploaded = object.extent();
       lineage = part.reached;
       uploadNanos = System.nanoTime();
-      if (primary) {
-        failovers.lookIfDue(cluster, lineage.getClusterId());
-      }
     }
     hold.moveTo(position());
     if (part.bytes >= LARGE_PART_BYTES) {

@@ -5,6 +5,8 @@ import static dev.kelvin.store.model.JournalPositions.isBefore;
 import com.google.protobuf.ByteString;
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Reason;
+import dev.kelvin.backup.primary.Site;
+import dev.kelvin.backup.primary.Standing;
 import dev.kelvin.backup.repository.Timeline;
 import dev.kelvin.cli.Bytes;
 import dev.kelvin.client.Client;
@@ -12,7 +14,6 @@ import dev.kelvin.client.Exchange;
 import dev.kelvin.client.HistoryMethods;
 import dev.kelvin.client.Method;
 import dev.kelvin.client.ServerException;
-import dev.kelvin.client.StandbyMethods;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.error.FileErrors;
 import dev.kelvin.format.Feature;
@@ -29,7 +30,6 @@ import dev.kelvin.proto.history.Mark;
 import dev.kelvin.proto.history.NativeSnapshotRequest;
 import dev.kelvin.proto.history.RevisionAtRequest;
 import dev.kelvin.proto.history.SnapshotPart;
-import dev.kelvin.proto.standby.Failover;
 import dev.kelvin.store.model.JournalPositions;
 import dev.kelvin.store.snapshot.SnapshotFile;
 import java.io.IOException;
@@ -152,8 +152,20 @@ public final class Cluster implements AutoCloseable {
     }
   }
 
-  void fence(Failover failover) {
-    client.call(StandbyMethods.FENCE, failover);
+  public Site site() {
+    return Site.of(client);
+  }
+
+  /** Returns empty if the node is of a release without standbys. */
+  public Optional<Standing> standing() {
+    try {
+      return Optional.of(Standing.of(client));
+    } catch (ServerException e) {
+      if (e.code() == ServerException.UNIMPLEMENTED) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 
   JournalPosition hold(HoldRequest request) {
@@ -177,10 +189,10 @@ public final class Cluster implements AutoCloseable {
    *
    * @param receivedMillis when its first bytes came, by the clock of this machine
    */
-  record Download(HistoryStatus state, long receivedMillis) {}
+  public record Download(HistoryStatus state, long receivedMillis) {}
 
   /** Fetches a snapshot that has all that was written before the call. */
-  Download download(Path file, Consumer<String> progress) throws IOException {
+  public Download download(Path file, Consumer<String> progress) throws IOException {
     for (int tries = 1; ; tries++) {
       try {
         return download(status(), file, progress);

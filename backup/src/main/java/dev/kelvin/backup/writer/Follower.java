@@ -1,10 +1,9 @@
 package dev.kelvin.backup.writer;
 
-import static dev.kelvin.store.model.JournalPositions.isBefore;
-
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Condition;
 import dev.kelvin.backup.Reason;
+import dev.kelvin.backup.primary.RecordWatch;
 import dev.kelvin.backup.repository.BackupObject.Kind;
 import dev.kelvin.backup.repository.DigestObject.Occasion;
 import dev.kelvin.backup.repository.Extent;
@@ -33,7 +32,7 @@ final class Follower {
   private final Hold hold;
   private final Policy policy;
   private final TargetWatch watch;
-  private final FailoverWatch failovers;
+  private final RoleWatch role;
   private Optional<ChangeStream> stream = Optional.empty();
 
   /** The timeline that has its first snapshot, if the writer takes only snapshots. */
@@ -42,13 +41,19 @@ final class Follower {
   /** Where the cluster has stopped being the primary, once the target has all up to there. */
   private Optional<JournalPosition> storedEnd = Optional.empty();
 
-  Follower(Repository repository, WriterState state, Hold hold, Policy policy, TargetWatch watch) {
+  Follower(
+      Repository repository,
+      WriterState state,
+      Hold hold,
+      Policy policy,
+      TargetWatch watch,
+      RoleWatch role) {
     this.repository = repository;
     this.state = state;
     this.hold = hold;
     this.policy = policy;
     this.watch = watch;
-    failovers = new FailoverWatch(repository, state);
+    this.role = role;
   }
 
   /**
@@ -59,11 +64,8 @@ final class Follower {
       if (stream.isEmpty()) {
         stream = connect(cluster);
       }
-      if (stream.isPresent() && !catchUp(cluster, stream.get(), last)) {
-        var catalog = stream.get().catalog();
-        leaveStream();
-        // A switchover waits for this.
-        restIfStored(cluster, cluster.status(), catalog);
+      if (stream.isPresent()) {
+        catchUp(cluster, stream.get(), last);
       }
     } catch (NoEndpointException e) {
       // The cluster may come back from old disks, where a hold that moves on would hide that.
@@ -92,19 +94,24 @@ final class Follower {
     hold.stay();
   }
 
-  /** Returns whether the cluster continues the stream. */
-  private boolean catchUp(Cluster cluster, ChangeStream changes, boolean last) throws IOException {
+  private void catchUp(Cluster cluster, ChangeStream changes, boolean last) throws IOException {
     var running = running("snapshots and changes", changes.catalog());
     ChangeStream.Progress progress;
     do {
       progress = changes.copy(cluster, last);
       if (progress == ChangeStream.Progress.BROKEN) {
-        return false;
+        leaveStream();
+        return;
+      }
+      if (progress == ChangeStream.Progress.ENDED) {
+        leaveStream();
+        confirm(cluster, Timeline.numberOf(changes.catalog().id()), changes.position());
+        rest();
+        return;
       }
       state.enter(running, Optional.of(changes.catalog()), Optional.of(changes.completeAt()));
       state.succeeded(WriterState.Task.CHANGES);
     } while (progress == ChangeStream.Progress.BEHIND);
-    return true;
   }
 
   private Condition running(String what, Catalog catalog) {
@@ -115,7 +122,18 @@ final class Follower {
 
   /** Returns empty if only snapshots are written. */
   private Optional<ChangeStream> connect(Cluster cluster) throws IOException {
+    var duty = role.duty(cluster);
     var status = cluster.status();
+    var end = status.getNow().getPosition();
+    if (duty == RecordWatch.Duty.CONFIRM && policy.continuous()) {
+      confirm(cluster, status.getClusterId(), end);
+    }
+    boolean done = !policy.continuous() || storedEnd.equals(Optional.of(end));
+    if (duty != RecordWatch.Duty.STORE
+        || (status.getStandby().getRole() != ClusterRole.PRIMARY && done)) {
+      rest();
+      return Optional.empty();
+    }
     var id = Timeline.idOf(status.getClusterId());
     var catalog =
         state
@@ -135,11 +153,6 @@ final class Follower {
 
   private Optional<ChangeStream> connect(Cluster cluster, HistoryStatus status, Catalog catalog)
       throws IOException {
-    boolean fenced = failovers.begin(cluster, status);
-    if (restIfStored(cluster, fenced ? cluster.status() : status, catalog)) {
-      return Optional.empty();
-    }
-
     var advice = Cluster.formatAdvice(status).filter(_ -> policy.continuous());
     if (policy.continuous() && advice.isEmpty()) {
       var changes = resume(cluster, status, catalog);
@@ -163,32 +176,23 @@ final class Follower {
   }
 
   /**
-   * Leaves the timeline to the next primary, if the cluster is none and the target has all that it
-   * has written. Returns whether that is so.
+   * Tells a cluster that is no primary that its changes are stored. A switchover waits for that.
    */
-  private boolean restIfStored(Cluster cluster, HistoryStatus status, Catalog catalog)
-      throws IOException {
-    var standby = status.getStandby();
-    if (standby.getRole() == ClusterRole.PRIMARY) {
-      return false;
-    }
-    var end = status.getNow().getPosition();
-    boolean own = standby.getTimelineId() != 0 && !standby.getReplayed();
-    if (own && policy.continuous() && !storedEnd.equals(Optional.of(end))) {
-      if (headOf(catalog.refresh()).filter(head -> !isBefore(head.through(), end)).isEmpty()) {
-        return false;
-      }
-      // That tells the cluster.
-      hold.takeAt(end, cluster, status.getClusterId(), repository.target());
+  private void confirm(Cluster cluster, long timelineId, JournalPosition end) throws IOException {
+    if (!storedEnd.equals(Optional.of(end))) {
+      hold.takeAt(end, cluster, timelineId, repository.target());
       storedEnd = Optional.of(end);
     }
+  }
+
+  /** Leaves the timeline to the next primary. */
+  private void rest() {
     hold.drop();
     state.enter(
         new Condition(
             Reason.STANDBY, "the cluster is no primary; the backup goes on after a promotion"),
         Optional.empty(),
         Optional.empty());
-    return true;
   }
 
   private Timeline prepare(Cluster cluster, Catalog catalog) throws IOException {
@@ -296,6 +300,6 @@ final class Follower {
   }
 
   private ChangeStream streamAfter(Extent head, Lineage lineage, Catalog catalog) {
-    return new ChangeStream(repository, catalog, hold, watch, failovers, head, lineage);
+    return new ChangeStream(repository, catalog, hold, watch, head, lineage);
   }
 }

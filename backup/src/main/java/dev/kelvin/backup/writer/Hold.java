@@ -52,7 +52,7 @@ final class Hold {
     var digest = Hashing.sha256().hashString(target.identity(), StandardCharsets.UTF_8);
     return HoldRequest.newBuilder()
         .setClusterId(clusterId)
-        .setDestination(target.url())
+        .setDestination(target.place())
         .setName("backup-" + Long.toHexString(digest.asLong()));
   }
 

@@ -38,6 +38,7 @@ final class Upkeep {
   private final WriterState state;
   private final Policy policy;
   private final TargetWatch watch;
+  private final Rivals rivals = new Rivals();
   private Instant nextTidying = Instant.MIN;
   private Instant nextTest = Instant.MIN;
 
@@ -123,7 +124,9 @@ final class Upkeep {
       return;
     }
     var settings = watch.followSettings();
-    state.survey(repository, catalog.refreshAmongAll(), catalog);
+    var all = catalog.refreshAmongAll();
+    state.survey(repository, all, catalog);
+    state.rival(rivals.look(repository, all, catalog.timeline(), now));
     boolean untested = policy.tests().isPresent() && nextTest.equals(Instant.MIN);
     var period = settings.retention();
     if (period.isEmpty()) {
@@ -141,7 +144,7 @@ final class Upkeep {
       catalog.refresh();
     }
     state.warn(WriterState.Topic.DELETIONS, repository.target().deletionWarning());
-    nextTidying = now.plus(TIDY_INTERVAL);
+    nextTidying = now.plus(rivals.areSuspected() ? Rivals.SILENCE : TIDY_INTERVAL);
   }
 
   void testIfDue(Cluster cluster, Catalog catalog) throws IOException {

@@ -1,5 +1,6 @@
 package dev.kelvin.backup.writer;
 
+import dev.kelvin.backup.Reason;
 import java.time.Instant;
 import org.jspecify.annotations.NullMarked;
 
@@ -25,6 +26,10 @@ final class WriterMetrics {
         "unrelated_timelines",
         "Timelines in the target from which the cluster does not descend.",
         status.unrelatedTimelines().size());
+    metrics.add(
+        "two_primaries",
+        "1 if a related cluster takes writes beside this one.",
+        status.reason() == Reason.TWO_PRIMARIES ? 1 : 0);
     var window = status.window();
     if (window != null) {
       metrics.addTime("window_start", "Start of the newest window.", window.from().time());

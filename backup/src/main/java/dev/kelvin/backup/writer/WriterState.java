@@ -31,6 +31,7 @@ final class WriterState {
   /** The tasks of a writer. The status shows the failure of the first that has one. */
   enum Task {
     CHANGES,
+    RECORD,
     SNAPSHOTS,
     HOLD,
     UPKEEP,
@@ -41,7 +42,7 @@ final class WriterState {
   enum Topic {
     CLOCK,
     DELETIONS,
-    FAILOVER
+    RECORD
   }
 
   private final Schedule snapshotSchedule;
@@ -56,6 +57,7 @@ final class WriterState {
   private Optional<Instant> completeAt = Optional.empty();
 
   private WriterStatus.@Nullable TestResult lastTest;
+  private Optional<Condition> rival = Optional.empty();
   private long failures;
   private final Map<Topic, String> warnings = new EnumMap<>(Topic.class);
   private final Set<String> logged = new HashSet<>();
@@ -163,6 +165,11 @@ final class WriterState {
     }
   }
 
+  synchronized void rival(Optional<Condition> found) {
+    found.filter(_ -> !found.equals(rival)).map(Condition::message).ifPresent(this::log);
+    rival = found;
+  }
+
   synchronized void tested(WriterStatus.TestResult result) {
     log(result.message());
     lastTest = result;
@@ -206,6 +213,9 @@ final class WriterState {
   }
 
   private Condition condition() {
+    if (rival.isPresent() && catalog.isPresent()) {
+      return rival.get();
+    }
     if (!failing.isEmpty()) {
       return failing.values().iterator().next();
     }

@@ -9,8 +9,10 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.JsonFormat;
+import dev.kelvin.backup.primary.Standing;
 import dev.kelvin.checker.process.FreePorts;
 import dev.kelvin.checker.process.NodeProcess;
+import dev.kelvin.checker.process.Poll;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.Credentials;
 import dev.kelvin.client.Endpoint;
@@ -27,6 +29,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -140,12 +144,23 @@ class ReleasedBackupsIT {
   }
 
   @Test
-  void aStandbyHasItsCopyAndCanBePromoted() throws IOException {
-    try (var node = new NodeProcess(dir.resolve(WITH_STANDBY), "standby")) {
-      node.start();
+  void aStandbyGoesOnWithItsCopyAndCanBePromoted() throws IOException {
+    try (var node = new NodeProcess(dir.resolve(WITH_STANDBY), "standby");
+        var client =
+            new Client(
+                Endpoint.parseList(node.clientAddress()),
+                Duration.ofSeconds(30),
+                Optional.empty(),
+                Optional.of(new Credentials("root", "fifth-standby")))) {
+      node.start().awaitPeerPort();
       var login = "--user=root:fifth-standby";
-      var standby = new Backup(dir, backup(WITH_STANDBY, "plain").target(), node.clientAddress());
-      node.awaitPeerPort();
+      var standby = Backup.inDirectory(dir.resolve("home"), node.clientAddress());
+      Backup.copy(dir.resolve(WITH_STANDBY).resolve("plain"), dir.resolve("home/target"));
+      var follower =
+          CompletableFuture.supplyAsync(
+              () -> standby.runAs("standby", "follow", "--timeout=30s", login),
+              Thread::startVirtualThread);
+      Poll.until(() -> "a home", Duration.ofMinutes(1), () -> Standing.of(client).hasHome());
       var promoted =
           standby.runAs(
               "standby",
@@ -156,25 +171,20 @@ class ReleasedBackupsIT {
               "--timeout=30s",
               login);
       assertEquals(0, promoted.exit(), promoted.err());
+      var followed = follower.orTimeout(1, TimeUnit.MINUTES).join();
+      assertEquals(0, followed.exit(), followed.err());
+      assertFalse(followed.err().contains("copying"), followed.err());
 
       var then = RangeResponse.newBuilder();
       JsonFormat.parser().ignoringUnknownFields().merge(text(WITH_STANDBY, "now.json"), then);
-      var credentials = Optional.of(new Credentials("root", "fifth-standby"));
-      try (var client =
-          new Client(
-              Endpoint.parseList(node.clientAddress()),
-              Duration.ofSeconds(30),
-              Optional.empty(),
-              credentials)) {
-        var all = ByteString.copyFrom(new byte[1]);
-        var request =
-            RangeRequest.newBuilder()
-                .setKey(all)
-                .setRangeEnd(all)
-                .setRevision(then.getHeader().getRevision());
-        assertEquals(
-            withoutLeases(then.build()), withoutLeases(client.call(Method.RANGE, request.build())));
-      }
+      var all = ByteString.copyFrom(new byte[1]);
+      var request =
+          RangeRequest.newBuilder()
+              .setKey(all)
+              .setRangeEnd(all)
+              .setRevision(then.getHeader().getRevision());
+      assertEquals(
+          withoutLeases(then.build()), withoutLeases(client.call(Method.RANGE, request.build())));
     }
   }
 

@@ -3,7 +3,8 @@ package dev.kelvin.backup.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kelvin.backup.standby.Standing;
+import com.google.protobuf.ByteString;
+import dev.kelvin.backup.primary.Standing;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.checker.process.Poll;
 import dev.kelvin.checker.process.ServerProcess;
@@ -12,7 +13,9 @@ import dev.kelvin.cli.Commands;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.Credentials;
 import dev.kelvin.client.Endpoint;
+import dev.kelvin.client.Method;
 import dev.kelvin.commandline.Command;
+import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -87,20 +90,32 @@ final class Site implements AutoCloseable {
     start("standby", "follow", options);
   }
 
+  /** Starts a second backup agent. */
+  void startWriter(Backup other) throws IOException {
+    start("other", other.arguments("run", "--test-schedule=never"));
+  }
+
   private void start(String group, String verb, String... options) throws IOException {
-    kill(verb);
+    start(verb, backup.argumentsOf(group, verb, options));
+  }
+
+  /** Starts a command that keeps running, in place of one with this name. */
+  Process start(String name, List<String> arguments) throws IOException {
+    kill(name);
     var words = new ArrayList<>(List.of(NodeProcess.KELVIN.toString()));
-    words.addAll(backup.argumentsOf(group, verb, options));
+    words.addAll(arguments);
     var command = ServerProcess.command(words).redirectErrorStream(true);
     command.environment().putAll(variables);
-    agents.put(
-        verb, command.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start());
+    var agent = command.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start();
+    agents.put(name, agent);
+    return agent;
   }
 
   /** Kills the agent with this verb, if there is one. */
   void kill(String verb) {
     var agent = agents.remove(verb);
     if (agent != null) {
+      agent.children().forEach(ProcessHandle::destroyForcibly);
       agent.destroyForcibly().onExit().join();
     }
   }
@@ -118,7 +133,23 @@ final class Site implements AutoCloseable {
   }
 
   Backup.Result promote(String... options) {
-    return run(BackupMain.PROGRAM, backup.argumentsOf("standby", "promote", options));
+    return runWith(backup, "promote", options);
+  }
+
+  /** Runs a command of {@code kelvin standby} with any target. */
+  Backup.Result runWith(Backup target, String verb, String... options) {
+    return run(BackupMain.PROGRAM, target.argumentsOf("standby", verb, options));
+  }
+
+  long put(String key, String value) {
+    return client.call(Method.PUT, Nodes.putRequest(key, value).build()).getHeader().getRevision();
+  }
+
+  String get(String key) {
+    var request =
+        RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setSerializable(true);
+    var found = client.call(Method.LOCAL_RANGE, request.build()).getKvsList();
+    return found.isEmpty() ? "" : found.getFirst().getValue().toStringUtf8();
   }
 
   void saveSnapshot() {
@@ -136,7 +167,11 @@ final class Site implements AutoCloseable {
     int exit =
         dev.kelvin.cli.Main.run(
             program,
-            Stream.concat(words.stream(), Stream.of("--timeout=30s")).toArray(String[]::new),
+            Stream.concat(
+                    words.stream(),
+                    Stream.of("--timeout=30s")
+                        .filter(_ -> !words.getLast().startsWith("--timeout=")))
+                .toArray(String[]::new),
             variables,
             InputStream.nullInputStream(),
             out,

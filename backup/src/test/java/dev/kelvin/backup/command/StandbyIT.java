@@ -7,16 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import com.google.protobuf.ByteString;
-import dev.kelvin.backup.standby.Standing;
+import dev.kelvin.backup.primary.Standing;
 import dev.kelvin.checker.process.NodeProcess;
-import dev.kelvin.client.HistoryMethods;
 import dev.kelvin.client.Method;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.client.StandbyMethods;
 import dev.kelvin.proto.etcdserverpb.HashKVRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseGrantRequest;
-import dev.kelvin.proto.etcdserverpb.RangeRequest;
-import dev.kelvin.proto.history.HoldRequest;
 import dev.kelvin.proto.migration.ReplayRequest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,24 +37,10 @@ import org.junit.jupiter.api.io.TempDir;
 class StandbyIT {
   @TempDir Path directory;
 
-  private static long put(Site site, String key, String value) {
-    return site.client
-        .call(Method.PUT, Nodes.putRequest(key, value).build())
-        .getHeader()
-        .getRevision();
-  }
-
-  private static String get(Site site, String key) {
-    var request =
-        RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setSerializable(true);
-    var found = site.client.call(Method.LOCAL_RANGE, request.build()).getKvsList();
-    return found.isEmpty() ? "" : found.getFirst().getValue().toStringUtf8();
-  }
-
   /** Returns the objects that have come to the target with a put. */
   private static List<Path> store(Site primary, String key, String value) throws IOException {
     var before = primary.backup.files(".pb.zst");
-    long revision = put(primary, key, value);
+    long revision = primary.put(key, value);
     primary.await(
         "stored",
         () ->
@@ -92,7 +75,7 @@ class StandbyIT {
       assertStays(standby, "there is no directory");
       Files.createDirectory(target);
       try (var stranger = new Site(shared, 1, "")) {
-        put(stranger, "key", "foreign");
+        stranger.put("key", "foreign");
         stranger.saveSnapshot();
       }
       assertStays(standby, "has no backup of timeline " + primary.standing().timeline());
@@ -102,13 +85,13 @@ class StandbyIT {
       Backup.copy(away, target);
       standby.awaitRevision(4);
       standby.awaitReason("");
-      assertEquals("third", get(standby, "key"));
+      assertEquals("third", standby.get("key"));
     }
   }
 
   private static void assertStays(Site standby, String why) {
     standby.await(why, () -> standby.standing().progress().getMessage().contains(why));
-    assertEquals("first", get(standby, "key"));
+    assertEquals("first", standby.get("key"));
     assertEquals(2, standby.standing().position().getRevision());
   }
 
@@ -142,9 +125,9 @@ class StandbyIT {
       Files.write(snapshot, Arrays.copyOf(intact, 1000));
       standby.startFollower();
       standby.awaitReason("Damaged");
-      assertEquals("old", get(standby, "gone/key"));
+      assertEquals("old", standby.get("gone/key"));
       Files.write(snapshot, intact);
-      long revision = put(primary, "key", "newest");
+      long revision = primary.put("key", "newest");
       standby.awaitRevision(revision);
       standby.await(
           "compared", () -> standby.standing().progress().getMatchedRevision() == revision - 1);
@@ -197,7 +180,7 @@ class StandbyIT {
       store(primary, "key", "second");
       primary.saveSnapshot();
       // The standby is past the digest when it compares, and has compacted its revision.
-      primary.nodes.compact(put(primary, "other", "value"));
+      primary.nodes.compact(primary.put("other", "value"));
       store(primary, "other", "again");
 
       standby.startFollower();
@@ -210,7 +193,7 @@ class StandbyIT {
       assertTrue(
           standby.said().contains("differs from the primary at revision 3: it has other keys"),
           standby.said());
-      assertEquals("second", get(standby, "key"));
+      assertEquals("second", standby.get("key"));
     }
   }
 
@@ -257,18 +240,18 @@ class StandbyIT {
         assertEquals(standby.standing().position(), Standing.of(asOnPrimary).position());
       }
       standby.await("the time of the lease is over", () -> Instant.now().isAfter(expiry));
-      assertEquals("value", get(primary, "leased"));
+      assertEquals("value", primary.get("leased"));
 
       standby.succeeded(standby.promote("--keep-root-password"));
-      assertEquals("value", get(standby, "leased"));
-      standby.await("the lease has expired", () -> get(standby, "leased").isEmpty());
+      assertEquals("value", standby.get("leased"));
+      standby.await("the lease has expired", () -> standby.get("leased").isEmpty());
       try (var asOnPrimary = standby.clientOf("root", "east")) {
         assertThrows(ServerException.class, () -> Standing.of(asOnPrimary));
       }
       standby.startWriter();
       primary.startFollower();
       primary.awaitRevision(4);
-      assertEquals("", get(primary, "leased"));
+      assertEquals("", primary.get("leased"));
     }
   }
 
@@ -281,7 +264,7 @@ class StandbyIT {
           var second = new Site(shared, 1, "");
           var third = new Site(shared, 1, "");
           var threads = Executors.newCachedThreadPool()) {
-        put(first, "key", "value");
+        first.put("key", "value");
         first.startWriter(key.recipient());
         second.startFollower();
         second.awaitReason("WrongIdentity");
@@ -305,19 +288,19 @@ class StandbyIT {
             1, results.stream().filter(result -> result.exit() == 0).count(), results::toString);
         var primary = primaries.getFirst();
         primary.startWriter();
-        long revision = put(primary, "key", "later");
+        long revision = primary.put("key", "later");
         sites.forEach(site -> site.awaitRevision(revision));
 
         // A failover needs no target, and fences the primary when the target is back.
         var others = sites.stream().filter(site -> !site.equals(primary)).toList();
         var opened = others.getFirst();
         s3.kill();
-        put(primary, "lost", "value");
+        primary.put("lost", "value");
         var failover = opened.promote(key.identity(), "--force", "--yes");
         assertTrue(
             opened.succeeded(failover).contains("revision " + revision + " of "), failover.out());
         assertTrue(failover.err().contains("not fenced yet"), failover.err());
-        long bumped = put(opened, "key", "last");
+        long bumped = opened.put("key", "last");
         opened.failed(
             opened.kelvin("watch", "key", "--rev", Long.toString(revision + 1)), "compacted");
         opened.startWriter();
@@ -328,25 +311,6 @@ class StandbyIT {
         var diff = primary.kelvin("diff", "--prefix", "", "--at", Long.toString(revision));
         assertTrue(diff.out().contains("lost"), diff::toString);
       }
-    }
-  }
-
-  @Test
-  void aSwitchoverGoesThroughOneTarget() throws Exception {
-    var shared = Backup.inDirectory(directory, "");
-    try (var primary = new Site(shared, 1, "")) {
-      primary.startWriter();
-      store(primary, "key", "value");
-      primary.succeeded(primary.demote());
-      var second =
-          HoldRequest.newBuilder().setClusterId(primary.standing().timelineId()).setName("second");
-      assertThrows(
-          ServerException.class, () -> primary.client.call(HistoryMethods.HOLD, second.build()));
-
-      primary.succeeded(primary.promote());
-      primary.client.call(HistoryMethods.HOLD, second.build());
-      primary.failed(primary.demote(), "several targets");
-      put(primary, "key", "later");
     }
   }
 
@@ -364,7 +328,7 @@ class StandbyIT {
       standby.succeeded(standby.promote());
       var put = Nodes.putRequest("key", "anonymous").build();
       assertThrows(ServerException.class, () -> standby.nodes.client.call(Method.PUT, put));
-      assertEquals("value", get(standby, "key"));
+      assertEquals("value", standby.get("key"));
     }
   }
 

@@ -204,6 +204,7 @@ class SwitchoverIT {
       primary.failed(primary.kelvin("put", "late", "write"), "fenced");
       primary.startFollower();
       primary.awaitReason("Fenced");
+      assertTrue(primary.standing().progress().getMessage().contains("--at " + named));
       history.check(primary);
       assertTrue(
           primary.succeeded(primary.kelvin("export", "--prefix", "lost")).contains("only the old"));
@@ -227,7 +228,8 @@ class SwitchoverIT {
       assertFalse(listed.contains("GAP"), listed);
       primary.backup.ok("verify");
       assertEquals(
-          Set.copyOf(history.now().keys().values()), Set.copyOf(primary.backup.restore().keys()));
+          Set.copyOf(history.now().keys().values()),
+          Set.copyOf(primary.backup.restore("--copy").keys()));
     }
   }
 }

@@ -49,7 +49,8 @@ public final class SteppedWriter implements AutoCloseable {
     var policy = new Policy(daily, Optional.of(daily), settings, true);
     state = new WriterState(daily, hold, _ -> {});
     watch = new TargetWatch(repository, state, settings);
-    follower = new Follower(repository, state, hold, policy, watch);
+    follower =
+        new Follower(repository, state, hold, policy, watch, new RoleWatch(repository, state));
     upkeep = () -> new Upkeep(repository, state, policy, watch);
     upload();
   }

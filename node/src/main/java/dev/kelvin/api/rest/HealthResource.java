@@ -6,7 +6,6 @@ import dev.kelvin.api.call.InnerExchange;
 import dev.kelvin.login.Caller;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.runtime.Node;
-import dev.kelvin.store.model.Standbys;
 import io.smallrye.common.annotation.NonBlocking;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Inject;
@@ -157,10 +156,8 @@ public class HealthResource {
 
   /** A load balancer must send no clients to a standby. */
   private Response healthOfRole() {
-    return node.member()
-        .map(member -> Standbys.refusal(member.reader().journal()))
-        .map(refusal -> unreadable(refusal.text()))
-        .orElseGet(() -> health(true, ""));
+    var refusal = requests.admission().roleRefusal();
+    return refusal == null ? health(true, "") : unreadable(refusal.text());
   }
 
   /** Does a linearizable read. The result says why it has failed, or is empty. */

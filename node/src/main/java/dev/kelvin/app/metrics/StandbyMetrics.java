@@ -20,7 +20,7 @@ final class StandbyMetrics {
         standby.getRole() == ClusterRole.STANDBY ? 1 : 0);
     page.gauge(
         "kelvin_standby_fenced",
-        "1 if a failover has fenced the cluster.",
+        "1 if the cluster is fenced.",
         standby.getRole() == ClusterRole.FENCED ? 1 : 0);
     long lagMillis = Standbys.lagMillis(journal, nowMillis);
     page.family(

@@ -330,7 +330,7 @@ public final class Applier {
     }
     var result = Members.apply(cluster, change);
     if (cluster.id() != result.cluster().id()) {
-      roles().recovered();
+      roles().recovered(result.cluster().id());
     }
     cluster = result.cluster();
     return result.outcome();

@@ -74,7 +74,7 @@ final class JournalBatch {
     return state.getStandby();
   }
 
-  void standby(StandbyState.Builder next) {
+  void standby(StandbyState next) {
     state.setStandby(next);
   }
 
@@ -129,7 +129,7 @@ final class JournalBatch {
   }
 
   /**
-   * Leaves the hold of only one backup, because a standby could take over through each target.
+   * Leaves the hold of only one backup, for a demotion that names no record.
    *
    * @return false, and changes nothing, if several backups still renew their holds
    */
@@ -271,7 +271,9 @@ final class JournalBatch {
         request.getClusterId() == clusterId
             ? JournalRows.refusal(position, state, revision)
             : ApiError.OTHER_CLUSTER;
-    if (standby().getHandedOver() && others.stream().anyMatch(JournalBatch::isOfBackup)) {
+    if (standby().getHandedOver()
+        && standby().getHandoverMillis() == 0
+        && others.stream().anyMatch(JournalBatch::isOfBackup)) {
       refusal = ApiError.STANDBY;
     }
     if (refusal == null

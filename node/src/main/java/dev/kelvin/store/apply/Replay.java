@@ -7,12 +7,15 @@ import dev.kelvin.proto.history.Author;
 import dev.kelvin.proto.history.JournalRecord;
 import dev.kelvin.proto.migration.MigrationPhase;
 import dev.kelvin.proto.migration.ReplayRequest;
+import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.store.command.ReplayChecks;
 import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.model.RoleRules;
 import dev.kelvin.store.rocks.RowFormat;
 import dev.kelvin.store.scan.DatabaseSource;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes changes that were made elsewhere, with their own revisions. A revision can be larger than
@@ -39,6 +42,9 @@ final class Replay {
 
   /** Whether this is a standby. */
   private boolean mirroring;
+
+  /** The parts of the next event. */
+  private @Nullable KeyValue begun;
 
   Replay(Applier applier, JournalBatch journal, DatabaseSource base, Principal client) {
     migration = Author.newBuilder().setUser(client.user()).setCause(Author.Cause.MIGRATION).build();
@@ -101,7 +107,7 @@ final class Replay {
           .setHeldRevision(standby.getNextHeldRevision())
           .setNextHeldRevision(afterRevision)
           .setHeldMillis(nowMillis);
-      journal.standby(standby);
+      journal.standby(standby.build());
     }
     journal.holdForStandby(standby.getHeldRevision(), nowMillis);
   }
@@ -119,11 +125,11 @@ final class Replay {
         journal.sequence(entry.getSequence());
       }
       if (entry.hasUserChange() || entry.hasTenantChange()) {
-        journal.standby(journal.standby().toBuilder().setUsersSequence(entry.getSequence()));
+        journal.standby(
+            journal.standby().toBuilder().setUsersSequence(entry.getSequence()).build());
       }
     }
-    boolean handedOver = request.getRecordsList().getLast().hasDemotion();
-    journal.standby(journal.standby().toBuilder().setReplayed(true).setHandedOver(handedOver));
+    journal.standby(journal.standby().toBuilder().setReplayed(true).build());
   }
 
   private void write(JournalRecord entry) {
@@ -136,7 +142,8 @@ final class Replay {
       case EVENT -> {
         var author = entry.hasAuthor() || mirroring ? entry.getAuthor() : migration;
         applier.revisions().author(author.getUser(), author.getCause());
-        applier.revisions().write(entry.getEvent());
+        applier.revisions().write(joined(entry.getEvent()));
+        begun = null;
       }
       case CLUSTER_FORMAT -> journal.raiseFormat(entry.getClusterFormat());
       case GRANT -> {
@@ -165,9 +172,21 @@ final class Replay {
         }
       }
       case MARK -> journal.mark(entry.getMark(), state);
-      case PROMOTION ->
-          journal.standby(journal.standby().toBuilder().setEpoch(entry.getPromotion()));
-      case DEMOTION, CHANGE_NOT_SET -> {}
+      case EVENT_PART -> begun = joined(entry.getEventPart());
+      case DEMOTION, PROMOTION, CHANGE_NOT_SET -> {}
     }
+    var role = RoleRules.replayed(journal.standby(), entry);
+    if (!role.equals(journal.standby())) {
+      journal.standby(role);
+    }
+  }
+
+  private KeyValue joined(KeyValue rest) {
+    return begun == null
+        ? rest
+        : rest.toBuilder()
+            .setKey(begun.getKey().concat(rest.getKey()))
+            .setValue(begun.getValue().concat(rest.getValue()))
+            .build();
   }
 }

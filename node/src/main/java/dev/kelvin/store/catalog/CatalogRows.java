@@ -16,6 +16,7 @@ import dev.kelvin.proto.history.Mark;
 import dev.kelvin.request.KeyPrefix;
 import dev.kelvin.store.model.Catalog;
 import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.model.Standbys;
 import dev.kelvin.store.read.Ranges;
 import dev.kelvin.store.rocks.RowFormat;
 import dev.kelvin.store.scan.DatabaseSource;
@@ -48,7 +49,8 @@ public final class CatalogRows implements Catalog {
   }
 
   @Override
-  public Outcome folder(FolderRequest request, KeyRanges readable, KeyRanges writable) {
+  public Outcome folder(FolderRequest request, KeyRanges readable, KeyRanges permitted) {
+    var writable = Standbys.isPrimary(source.meta().journal()) ? permitted : KeyRanges.NONE;
     var refusal = Ranges.refusal(source, request.getRevision());
     if (refusal != null) {
       return new Outcome.Failed(refusal);

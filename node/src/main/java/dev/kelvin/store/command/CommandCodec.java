@@ -1,18 +1,22 @@
 package dev.kelvin.store.command;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
 import dev.kelvin.auth.AuthState;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.format.Feature;
 import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.proto.journal.JournalState;
+import dev.kelvin.proto.migration.ReplayRequest;
 import dev.kelvin.proto.standby.StandbyCommand;
 import dev.kelvin.proto.tenant.TenantCommand;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.UnknownFormatException;
+import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -53,7 +57,8 @@ public final class CommandCodec {
   public static int version(CommandKind kind, Principal client, byte[] payload) {
     return switch (kind) {
       case FORMAT -> ofSwitch(payload);
-      case MARK, HOLD, REPLAY -> Feature.JOURNAL.commandVersion();
+      case MARK, HOLD -> Feature.JOURNAL.commandVersion();
+      case REPLAY -> ofReplay(payload);
       case TENANT -> ofTenantChange(payload);
       case STANDBY -> ofRoleChange(payload);
       case INSTALL -> Feature.STANDBY.commandVersion();
@@ -85,10 +90,31 @@ public final class CommandCodec {
     }
   }
 
-  /** An earlier release would go on at another revision after a failover. */
+  /** An earlier release would drop the parts of an event, and keep another epoch. */
+  private static int ofReplay(byte[] payload) {
+    // The records are skipped, because a request can have thousands.
+    var in = CodedInputStream.newInstance(payload);
+    try {
+      for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+        if (WireFormat.getTagFieldNumber(tag) == ReplayRequest.EXTENDED_FIELD_NUMBER) {
+          return Feature.PRIMARY_RECORD.commandVersion();
+        }
+        in.skipField(tag);
+      }
+    } catch (IOException e) {
+      // The store refuses it.
+    }
+    return Feature.JOURNAL.commandVersion();
+  }
+
+  /** An earlier release would go on at another revision after a failover, or drop a record. */
   private static int ofRoleChange(byte[] payload) {
     try {
-      boolean skips = StandbyCommand.parseFrom(payload).getPromotion().getNextRevision() != 0;
+      var command = StandbyCommand.parseFrom(payload);
+      if (command.hasBinding() || command.getDemotion().getEndsRecord()) {
+        return Feature.PRIMARY_RECORD.commandVersion();
+      }
+      boolean skips = command.getPromotion().getNextRevision() != 0;
       return (skips ? Feature.SKIPPED_REVISIONS : Feature.STANDBY).commandVersion();
     } catch (InvalidProtocolBufferException e) {
       return Feature.STANDBY.commandVersion();
@@ -202,12 +228,18 @@ public final class CommandCodec {
     return null;
   }
 
+  /** Whether a demotion can end the record of a cluster. */
+  public static boolean endsRecord(JournalState journal, ClusterState cluster) {
+    return journal.getStandby().hasRecord()
+        && refusal(Feature.PRIMARY_RECORD.commandVersion(), cluster) == null;
+  }
+
   private static String featureOf(int version) {
     if (version == Feature.READ_LIMITS.commandVersion()) {
       return "read limits";
     }
     if (version == Feature.SKIPPED_REVISIONS.commandVersion()) {
-      return "skipped revisions";
+      return "skipped revisions and the record of primaries";
     }
     int format = Feature.clusterFormatOf(version);
     return format > 1 ? "cluster format " + format : "users and roles";

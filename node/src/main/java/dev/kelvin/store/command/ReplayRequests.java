@@ -1,10 +1,13 @@
 package dev.kelvin.store.command;
 
+import com.google.protobuf.ByteString;
 import dev.kelvin.proto.history.JournalRecord;
 import dev.kelvin.proto.migration.MigrationPhase;
 import dev.kelvin.proto.migration.ReplayRequest;
+import dev.kelvin.proto.mvccpb.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -24,6 +27,7 @@ public final class ReplayRequests {
   private final Consumer<ReplayRequest.Builder> receiver;
   private final List<JournalRecord> whole = new ArrayList<>();
   private final List<JournalRecord> open = new ArrayList<>();
+  private int maxEventBytes = Integer.MAX_VALUE;
   private long wholeBytes;
   private long openBytes;
   private long sentRevision;
@@ -42,6 +46,13 @@ public final class ReplayRequests {
     this.receiver = receiver;
   }
 
+  /**
+   * Has larger events sent in parts, for a standby that takes smaller requests than its primary.
+   */
+  public void splitEventsBeyond(int bytes) {
+    maxEventBytes = Math.max(MAX_BYTES, bytes);
+  }
+
   /** The revision that the receiver has by now. */
   public long revision() {
     return sentRevision;
@@ -49,6 +60,31 @@ public final class ReplayRequests {
 
   /** Adds a record, which takes effect together with its neighbours of the same revision. */
   public void add(JournalRecord entry) {
+    if (entry.getEvent().getSerializedSize() <= maxEventBytes) {
+      addWhole(entry);
+      return;
+    }
+    // An event must have a key, so the last byte of that stays with it.
+    var key = entry.getEvent().getKey();
+    addParts(entry, key.substring(0, key.size() - 1), KeyValue.Builder::setKey);
+    addParts(entry, entry.getEvent().getValue(), KeyValue.Builder::setValue);
+    var rest = entry.toBuilder();
+    rest.getEventBuilder().setKey(key.substring(key.size() - 1)).clearValue();
+    addWhole(rest.build());
+  }
+
+  private void addParts(
+      JournalRecord entry, ByteString bytes, BiConsumer<KeyValue.Builder, ByteString> field) {
+    for (int from = 0; from < bytes.size(); from += MAX_BYTES / 2) {
+      var part = JournalRecord.newBuilder().setRevision(entry.getRevision());
+      field.accept(
+          part.getEventPartBuilder(),
+          bytes.substring(from, Math.min(bytes.size(), from + MAX_BYTES / 2)));
+      addWhole(part.build());
+    }
+  }
+
+  private void addWhole(JournalRecord entry) {
     int bytes = RECORD_BYTES + entry.getSerializedSize();
     if (!open.isEmpty() && open.getLast().getRevision() != entry.getRevision()) {
       endRevision();

@@ -1,14 +1,17 @@
 package dev.kelvin.store.model;
 
+import com.google.common.base.Ascii;
 import com.google.common.collect.Iterables;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.format.Feature;
 import dev.kelvin.format.RevisionClock;
+import dev.kelvin.proto.history.HoldRequest;
 import dev.kelvin.proto.journal.JournalStateOrBuilder;
 import dev.kelvin.proto.standby.ClusterRole;
 import dev.kelvin.proto.standby.FailoverOrBuilder;
 import dev.kelvin.proto.standby.Progress;
 import dev.kelvin.proto.standby.StandbyState;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +21,13 @@ public final class Standbys {
   /** The hold that a standby has for itself. Backups take over from it after a promotion. */
   public static final String HOLD = "standby";
 
+  /** The store writes its holds with each batch. */
+  private static final int MAX_DESTINATION_CHARS = 256;
+
   private static final int MAX_EARLIER_TIMELINES = 100;
+
+  /** A backup agent renews its hold every minute, after a look at the record of primaries. */
+  public static final long WATCHED_MILLIS = 90_000;
 
   private Standbys() {}
 
@@ -55,8 +64,31 @@ public final class Standbys {
     var end = JournalPositions.of(revision, journal.getSequence(), 0);
     return !isPrimary(journal)
         && hasOwnChanges(journal)
-        && journal.getHoldsList().stream()
+        && holdsOfHome(journal)
             .allMatch(hold -> JournalPositions.isBefore(hold.getPosition(), end));
+  }
+
+  /** Whether a standby can have taken over from this primary without its knowledge. */
+  public static boolean isUnwatched(JournalStateOrBuilder journal, long nowMillis) {
+    return isPrimary(journal)
+        && journal.getStandby().hasRecord()
+        && holdsOfHome(journal)
+            .map(HoldRequest::getTimeMillis)
+            .reduce(Math::max)
+            .filter(millis -> nowMillis - millis > WATCHED_MILLIS)
+            .isPresent();
+  }
+
+  /** Without a home, these are all holds. */
+  private static Stream<HoldRequest> holdsOfHome(JournalStateOrBuilder journal) {
+    var place = destination(journal.getStandby().getRecord().getHome().getPlace());
+    return journal.getHoldsList().stream()
+        .filter(hold -> place.isEmpty() || hold.getDestination().equals(place));
+  }
+
+  /** Returns a place as a hold keeps it. */
+  public static String destination(String place) {
+    return Ascii.truncate(place, MAX_DESTINATION_CHARS, "…");
   }
 
   /** The time up to which a standby has all changes; 0 if it has no copy. */
@@ -85,9 +117,8 @@ public final class Standbys {
 
   /** Returns the state of a primary that leaves its timeline for one that descends from it. */
   public static StandbyState.Builder branch(StandbyState before, long successorId) {
-    return StandbyState.newBuilder()
+    return lasting(before)
         .setTimelineId(successorId)
-        .setEpoch(before.getEpoch())
         .addEarlierTimelineIds(before.getTimelineId())
         .addAllEarlierTimelineIds(
             Iterables.limit(before.getEarlierTimelineIdsList(), MAX_EARLIER_TIMELINES));
@@ -98,15 +129,28 @@ public final class Standbys {
    */
   public static StandbyState.Builder startingAt(
       StandbyState before, long timelineId, long revision, long sequence) {
-    return StandbyState.newBuilder()
+    return lasting(before)
         .setRole(ClusterRole.STANDBY)
         .setTimelineId(timelineId)
-        .setEpoch(before.getEpoch())
         .addAllEarlierTimelineIds(before.getEarlierTimelineIdsList())
         .setUsersSequence(sequence)
         .setHeldRevision(revision)
         .setNextHeldRevision(revision)
         .setProgress(
             Progress.newBuilder().setCheckedRevision(revision).setCheckedSequence(sequence));
+  }
+
+  /** Returns the state of a standby whose data are a copy of a state with the given role. */
+  public static StandbyState.Builder copyOf(
+      StandbyState original, long timelineId, long revision, long sequence) {
+    return startingAt(original, timelineId, revision, sequence)
+        .setHandedOver(original.getHandedOver())
+        .setHandoverMillis(original.getHandoverMillis())
+        .setReplayed(true);
+  }
+
+  private static StandbyState.Builder lasting(StandbyState before) {
+    var state = StandbyState.newBuilder().setEpoch(before.getEpoch());
+    return before.hasRecord() ? state.setRecord(before.getRecord()) : state;
   }
 }

@@ -83,7 +83,7 @@ public record Meta(
         .setClusterId(timelineId())
         .addAllAncestors(cluster.ancestors())
         .addAllAncestors(journal.getStandby().getEarlierTimelineIdsList())
-        .setStandby(journal.getStandby().toBuilder().clearProgress())
+        .setStandby(journal.getStandby().toBuilder().clearProgress().clearRecord())
         .setClusterFormat(Journals.clusterFormat(journal))
         .setNow(
             Mark.newBuilder().setPosition(JournalPositions.of(revision, journal.getSequence(), 0)))

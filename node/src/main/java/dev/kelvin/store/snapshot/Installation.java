@@ -145,11 +145,13 @@ public final class Installation {
     var journal = copied.journal();
     // The digest of the snapshot itself is still to be compared.
     var standby =
-        Standbys.startingAt(
+        Standbys.copyOf(
                 journal.getStandby(), copied.timelineId(), copied.revision(), journal.getSequence())
-            .addAllEarlierTimelineIds(copied.cluster().ancestors())
-            .setHandedOver(journal.getStandby().getHandedOver())
-            .setReplayed(true);
+            .addAllEarlierTimelineIds(copied.cluster().ancestors());
+    var known = old.meta().journal().getStandby();
+    if (known.hasRecord() && !standby.hasRecord()) {
+      standby.setRecord(known.getRecord());
+    }
     standby.getProgressBuilder().setCheckedSequence(journal.getSequence() - 1);
     var mirror =
         journal.toBuilder()

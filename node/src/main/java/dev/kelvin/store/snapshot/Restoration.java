@@ -1,5 +1,6 @@
 package dev.kelvin.store.snapshot;
 
+import com.google.protobuf.ByteString;
 import dev.kelvin.auth.RootPassword;
 import dev.kelvin.format.Feature;
 import dev.kelvin.proto.etcdfiles.Origin;
@@ -30,6 +31,7 @@ import dev.kelvin.store.scan.CachedDatabase;
 import dev.kelvin.store.scan.DatabaseSource;
 import dev.kelvin.store.scan.LeaseRows;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;
@@ -158,17 +160,23 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
       database.db().verifyChecksum();
       var meta = Meta.decode(database.get(Meta.ROW));
       var batch = new RowBatch(database.events());
-      var journal = journal(meta, cluster, batch);
+      var provenance = ProvenanceRow.decode(database.get(ProvenanceRow.KEY));
+      var journal =
+          provenance.hasRole()
+              ? journalOfStandby(meta, cluster, provenance, batch)
+              : journal(meta, cluster, cluster.clusterFormat(), batch);
       try (var rows = DatabaseSource.latest(database, meta)) {
         takeOverLeasesAndTenants(rows, Journals.hasTenants(journal), batch);
       }
       var users = AuthRow.decode(database.get(AuthRow.KEY));
-      if (rootHash.isPresent()) {
+      if (rootHash.isPresent() && provenance.hasRole()) {
+        var hash = ByteString.copyFrom(Base64.getDecoder().decode(rootHash.get()));
+        batch.put(AuthRow.KEY, users.withLocalRoot(hash).encode());
+      } else if (rootHash.isPresent()) {
         batch.put(AuthRow.KEY, RootPassword.apply(users.shared(), rootHash.get()).encode());
       } else if (!users.localRootHash().isEmpty()) {
         batch.put(AuthRow.KEY, users.shared().encode());
       }
-      var provenance = ProvenanceRow.decode(database.get(ProvenanceRow.KEY));
       batch.put(ProvenanceRow.KEY, provenance(meta, provenance).toByteArray());
       var founded = skipped(founded(meta, cluster, journal), provenance, cluster);
       batch.put(Meta.ROW, founded.encode());
@@ -248,6 +256,9 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
 
   /** An earlier format is asked for in order to go back to a release that knows no skips. */
   private Meta skipped(Meta meta, Provenance provenance, NewCluster cluster) {
+    if (provenance.hasRole()) {
+      return meta;
+    }
     var next =
         bump == RevisionBump.AUTO
             ? RevisionBump.skipped(meta, provenance.getHighestRevision(), cluster.nowMillis())
@@ -259,8 +270,26 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
         : next;
   }
 
+  /** The destination of the backup has a primary, so the cluster goes on in that one's timeline. */
+  private JournalState journalOfStandby(
+      Meta meta, NewCluster cluster, Provenance provenance, RowBatch batch) {
+    if (cluster.clusterFormat() != 0 && !Feature.STANDBY.isIn(cluster.clusterFormat())) {
+      throw new BadSnapshotFileException(
+          file
+              + " is for a standby, which needs cluster format 4; restore it with --copy for an earlier format");
+    }
+    LOG.warn(
+        "the backup destination of this snapshot has a primary, so this cluster takes no writes; kelvin standby status says what to do");
+    return journal(meta, cluster, Feature.NEWEST_CLUSTER_FORMAT, batch).toBuilder()
+        .setSequence(provenance.getSequence())
+        .setLastMark(meta.journal().getLastMark())
+        .setStandby(provenance.getRole())
+        .build();
+  }
+
   /** Of the old cluster's journal, only the times, authors and skips of its revisions stay. */
-  private static JournalState journal(Meta meta, NewCluster cluster, RowBatch batch) {
+  private static JournalState journal(
+      Meta meta, NewCluster cluster, int wantedFormat, RowBatch batch) {
     var old = meta.journal();
     if (Journals.isOn(old)) {
       batch.deleteAll(RowFormat.JOURNAL);
@@ -268,7 +297,7 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
     }
     int inherited =
         meta.cluster().id() == 0 ? Feature.NEWEST_CLUSTER_FORMAT : Journals.clusterFormat(old);
-    int format = cluster.clusterFormat() == 0 ? inherited : cluster.clusterFormat();
+    int format = wantedFormat == 0 ? inherited : wantedFormat;
     var journal = JournalState.newBuilder().addAllSkips(old.getSkipsList());
     if (Journals.hasAuthors(old) && !Feature.AUTHORS.isIn(format)) {
       batch.deleteAll(RowFormat.AUTHOR);

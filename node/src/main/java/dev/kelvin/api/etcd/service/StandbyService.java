@@ -6,6 +6,7 @@ import dev.kelvin.api.StandbyRequests;
 import dev.kelvin.proto.standby.Demotion;
 import dev.kelvin.proto.standby.Failover;
 import dev.kelvin.proto.standby.InstallRequest;
+import dev.kelvin.proto.standby.PrimaryRecord;
 import dev.kelvin.proto.standby.Progress;
 import dev.kelvin.proto.standby.Promotion;
 import dev.kelvin.proto.standby.StandbyGrpc;
@@ -40,6 +41,8 @@ final class StandbyService implements BindableService {
             (in, call) -> standby.promote(parse(Promotion.parser(), in), call),
             "Fence",
             (in, call) -> standby.fence(parse(Failover.parser(), in), call),
+            "Bind",
+            (in, call) -> standby.bind(parse(PrimaryRecord.parser(), in), call),
             "Replay",
             standby::replay,
             "Install",

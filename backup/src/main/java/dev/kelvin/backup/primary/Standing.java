@@ -1,4 +1,4 @@
-package dev.kelvin.backup.standby;
+package dev.kelvin.backup.primary;
 
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Reason;
@@ -9,7 +9,9 @@ import dev.kelvin.client.StandbyMethods;
 import dev.kelvin.proto.history.JournalPosition;
 import dev.kelvin.proto.migration.ReplayRequest;
 import dev.kelvin.proto.standby.ClusterRole;
+import dev.kelvin.proto.standby.Origin;
 import dev.kelvin.proto.standby.Progress;
+import dev.kelvin.proto.standby.Promotion;
 import dev.kelvin.proto.standby.StandbyState;
 import dev.kelvin.proto.standby.StandbyStatus;
 import dev.kelvin.proto.standby.StandbyStatusRequest;
@@ -46,6 +48,15 @@ public record Standing(StandbyStatus status) {
     return isPrimary() || state().getTimelineId() != 0;
   }
 
+  /** Whether clients have made its last changes, which may therefore be nowhere else. */
+  public boolean hasOwnChanges() {
+    return isPrimary() || (hasData() && !state().getReplayed());
+  }
+
+  public boolean hasHome() {
+    return state().hasRecord();
+  }
+
   public long timelineId() {
     return status.getHistory().getClusterId();
   }
@@ -58,6 +69,24 @@ public record Standing(StandbyStatus status) {
     return status.getHistory().getNow().getPosition();
   }
 
+  /** Whether nothing that decides about its role has changed between the two moments. */
+  public boolean hasRoleOf(Standing other) {
+    return status.getClusterId() == other.status.getClusterId()
+        && timelineId() == other.timelineId()
+        && state().getRole() == other.state().getRole()
+        && state().getEpoch() == other.state().getEpoch()
+        && state().getReplayed() == other.state().getReplayed()
+        && state().getHandoverMillis() == other.state().getHandoverMillis()
+        && state().getRecord().equals(other.state().getRecord());
+  }
+
+  /** Whether the cluster is where another one has taken over, and in the same history. */
+  boolean isAt(Origin origin) {
+    return position().equals(Succession.positionOf(origin))
+        && (origin.getTimeMillis() == status.getHistory().getLastMarkTimeMillis()
+            || (state().getHandedOver() && origin.getTimeMillis() == state().getHandoverMillis()));
+  }
+
   /** The revision of a standby, and the time up to which it has all changes. */
   public Point point() {
     return new Point(
@@ -65,12 +94,16 @@ public record Standing(StandbyStatus status) {
   }
 
   public double lagSeconds() {
-    long nowMillis = status.getHistory().getNow().getTimeMillis();
-    return Math.max(0, nowMillis - progress().getCompleteMillis()) / 1000.0;
+    return Math.max(0, nowMillis() - progress().getCompleteMillis()) / 1000.0;
+  }
+
+  /** By the clock of the member that has answered. */
+  long nowMillis() {
+    return status.getHistory().getNow().getTimeMillis();
   }
 
   /** Begins a request that the cluster takes only as long as it is in this state. */
-  ReplayRequest.Builder request() {
+  public ReplayRequest.Builder request() {
     var request =
         ReplayRequest.newBuilder()
             .setSourceClusterId(state().getTimelineId())
@@ -79,19 +112,22 @@ public record Standing(StandbyStatus status) {
     return request;
   }
 
-  /** The refusal of a promotion that was meant for another epoch. */
-  public BackupException otherEpoch() {
-    return new BackupException(
-        Reason.INVALID_OPTION,
-        "--epoch must be %d, because this cluster has epoch %d"
-            .formatted(state().getEpoch() + 1, state().getEpoch()));
+  /** Returns the epoch that a promotion begins, unless it was meant for another one. */
+  public long nextEpoch(Promotion request) {
+    long epoch = state().getEpoch() + 1;
+    if (request.getEpoch() != 0 && request.getEpoch() != epoch) {
+      throw new BackupException(
+          Reason.INVALID_OPTION,
+          "--epoch must be %d, because this cluster has epoch %d".formatted(epoch, epoch - 1));
+    }
+    return epoch;
   }
 
   /**
    * Returns this standby after its promotion. The cluster may no longer take the login with which
    * it could be asked.
    */
-  public Standing promoted(StandbyState primary) {
+  Standing promoted(StandbyState primary) {
     var next = status.toBuilder();
     var history =
         next.getHistoryBuilder().setStandby(primary).setClusterId(primary.getTimelineId());

@@ -1,0 +1,213 @@
+package dev.kelvin.backup.primary;
+
+import static dev.kelvin.store.model.JournalPositions.isBefore;
+
+import dev.kelvin.backup.Condition;
+import dev.kelvin.backup.Reason;
+import dev.kelvin.backup.repository.Timeline;
+import dev.kelvin.proto.history.JournalPosition;
+import dev.kelvin.proto.standby.ClusterRole;
+import dev.kelvin.proto.standby.Home;
+import dev.kelvin.proto.standby.Origin;
+import dev.kelvin.proto.standby.PrimaryRecord;
+import dev.kelvin.proto.standby.PrimaryRecord.Cause;
+import dev.kelvin.proto.standby.StandbyState;
+import dev.kelvin.store.model.JournalPositions;
+import dev.kelvin.store.model.Standbys;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records of a destination at one moment, and what they say of a cluster.
+ *
+ * @param all in the order of their numbers
+ */
+@NullMarked
+public record Succession(String place, List<PrimaryRecord> all) {
+  /** The last record, unless this is a copy of the destination in which it counts. */
+  public Optional<PrimaryRecord> current() {
+    return all.reversed().stream().findFirst().filter(last -> place.equals(homeOf(last)));
+  }
+
+  private static String homeOf(PrimaryRecord record) {
+    return record.getHome().getPlace();
+  }
+
+  PrimaryRecord last() {
+    return all.getLast();
+  }
+
+  /** Whether a first record can be written for a cluster. */
+  public boolean isOpenTo(Standing cluster) {
+    return all.isEmpty() && !cluster.hasHome();
+  }
+
+  /** Returns why the records have no say over a cluster. */
+  public Optional<Condition> doubt(Standing cluster) {
+    return foreign(place, cluster).or(() -> Optional.ofNullable(doubtAtHome(cluster)));
+  }
+
+  /** As {@link #doubt}, as far as the place alone tells. */
+  static Optional<Condition> foreign(String place, Standing cluster) {
+    var home = homeOf(cluster.state().getRecord());
+    return cluster.hasHome() && !home.equals(place)
+        ? Optional.of(elsewhere(home, place))
+        : Optional.empty();
+  }
+
+  private static Condition elsewhere(String home, String place) {
+    return new Condition(
+        Reason.NOT_HOME,
+        "the record of who is primary is in %s, so %s has no say; use that destination, or run kelvin standby move at the primary"
+            .formatted(home, place));
+  }
+
+  private @Nullable Condition doubtAtHome(Standing cluster) {
+    if (cluster.hasHome()) {
+      var known = cluster.state().getRecord();
+      return known.getNumber() < all.size() && last().getHome().equals(known.getHome())
+          ? null
+          : new Condition(
+              Reason.NOT_HOME,
+              place
+                  + " has lost the record of who is primary; kelvin standby move at the primary writes it again");
+    }
+    if (all.isEmpty()) {
+      return new Condition(Reason.NOT_HOME, place + " has no record of who is primary yet");
+    }
+    if (current().isEmpty()) {
+      return elsewhere(homeOf(last()), place);
+    }
+    return !cluster.hasData() || cluster.status().getUnused() || isRelated(cluster)
+        ? null
+        : new Condition(
+            Reason.NOT_HOME,
+            "the primary of %s is an unrelated cluster, with the timeline %s; give this one another destination"
+                .formatted(place, Timeline.idOf(last().getTimelineId())));
+  }
+
+  private boolean isRelated(Standing cluster) {
+    var timelines = new HashSet<>(cluster.status().getRestoredFromList());
+    timelines.addAll(cluster.status().getHistory().getAncestorsList());
+    timelines.add(cluster.timelineId());
+    timelines.remove(0L);
+    return all.stream()
+        .anyMatch(
+            record ->
+                timelines.contains(record.getTimelineId())
+                    || timelines.contains(record.getOrigin().getTimelineId()));
+  }
+
+  /** The record under which a cluster has made its own changes. */
+  Optional<PrimaryRecord> recordOf(Standing cluster) {
+    Predicate<PrimaryRecord> own = record -> names(record, cluster, cluster.timelineId());
+    return all.stream()
+        .skip(cluster.state().getRecord().getNumber())
+        .dropWhile(own.negate())
+        .takeWhile(own)
+        .reduce((_, later) -> later);
+  }
+
+  /** A cluster that was set back can be named by a switchover that it has not lived through. */
+  static boolean names(PrimaryRecord record, Standing cluster, long timelineId) {
+    return record.getTimelineId() == timelineId
+        && (record.getCause() == Cause.FIRST || isBy(record, cluster))
+        && (record.getCause() != Cause.SWITCHOVER
+            || record.getEpoch() <= cluster.state().getEpoch());
+  }
+
+  private static boolean isBy(PrimaryRecord record, Standing cluster) {
+    return record.getClusterId() == cluster.status().getClusterId()
+        || cluster.status().getRecoveredFromList().contains(record.getClusterId());
+  }
+
+  /** Whether no other record has followed that of a cluster. */
+  boolean isLast(Standing cluster) {
+    return recordOf(cluster).equals(Optional.of(last()));
+  }
+
+  /** Whether the last record gives a standby the right to open, which it has not used yet. */
+  boolean awaits(Standing standby) {
+    return last().getCause() == Cause.SWITCHOVER
+        && last().getClusterId() == standby.status().getClusterId()
+        && last().getEpoch() == standby.state().getEpoch() + 1
+        && standby.state().getHandedOver()
+        && standby.isAt(last().getOrigin());
+  }
+
+  /** Where another cluster has taken over from this one by a switchover. */
+  Optional<Origin> handover(Standing cluster) {
+    return recordOf(cluster)
+        .flatMap(own -> all.stream().skip(own.getNumber() + 1).findFirst())
+        .filter(next -> next.getCause() == Cause.SWITCHOVER && !isBy(next, cluster))
+        .map(PrimaryRecord::getOrigin);
+  }
+
+  /** Up to where the primary has the history of a replaced cluster; empty if that is not known. */
+  Optional<Origin> takenFrom(Standing cluster) {
+    var handover = handover(cluster);
+    long timelineId = last().getTimelineId();
+    if (timelineId == cluster.timelineId()) {
+      return handover;
+    }
+    for (var record : all.reversed()) {
+      if (record.getTimelineId() == timelineId && record.hasOrigin()) {
+        var origin = record.getOrigin();
+        timelineId = origin.getTimelineId();
+        if (timelineId == cluster.timelineId()) {
+          return handover
+              .filter(earlier -> !isBefore(positionOf(origin), positionOf(earlier)))
+              .or(() -> Optional.of(origin));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Returns the role of a cluster that is restored from a destination with a primary.
+   *
+   * @param original the role in the restored state
+   * @param chosen whether somebody has chosen that state. It is then fenced, and does not catch up.
+   */
+  public static StandbyState.Builder roleOfRestore(
+      PrimaryRecord primary,
+      StandbyState original,
+      long timelineId,
+      JournalPosition position,
+      boolean chosen) {
+    var role =
+        Standbys.copyOf(original, timelineId, position.getRevision(), position.getSequence());
+    if (chosen) {
+      role.setRole(ClusterRole.FENCED).clearHandedOver().clearHandoverMillis();
+      role.setEpoch(Math.max(original.getEpoch(), primary.getEpoch()));
+    }
+    return chosen || !original.getRecord().getHome().equals(primary.getHome())
+        ? role.setRecord(primary)
+        : role;
+  }
+
+  public static JournalPosition positionOf(Origin origin) {
+    return JournalPositions.of(origin.getRevision(), origin.getSequence(), 0);
+  }
+
+  /** Begins the next record, for a cluster as it is now. */
+  PrimaryRecord.Builder next(Cause cause, Standing cluster, long nowMillis) {
+    var record =
+        PrimaryRecord.newBuilder()
+            .setCause(cause)
+            .setEpoch(cluster.state().getEpoch())
+            .setClusterId(cluster.status().getClusterId())
+            .setTimelineId(cluster.timelineId())
+            .setTimeMillis(nowMillis);
+    if (all.isEmpty() || cause == Cause.MOVE) {
+      long id = Long.rotateLeft(nowMillis, Integer.SIZE) ^ cluster.status().getClusterId();
+      return record.setHome(Home.newBuilder().setId(id).setPlace(place));
+    }
+    return record.setHome(last().getHome());
+  }
+}
