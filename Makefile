@@ -98,7 +98,7 @@ compatibility: jdk ## upgrades a cluster of the last release to this build, and 
 
 soak: sim chaos differential fuzz $(TURNS) ## runs sim, chaos, differential, fuzz, the long forms of other tests, and all turns
 	$(RUN_TESTS) -pl backup,operator -am verify \
-	  -Dtest=CopiesTest,RandomNetworkTest,DurableLogTest,FullDiskTest,ModelClusterTest \
+	  -Dtest=CopiesTest,RandomNetworkTest,DurableLogTest,FullDiskTest,ModelClusterTest,PrimariesTest -Dkelvin.primaries.seeds=30000 \
 	  -Draft.seeds=$(SEEDS) -Dkelvin.log.seeds=$(SEEDS) -Dkelvin.operator.seeds=$(SEEDS) -Dkelvin.copies.seeds=100 \
 	  -Dit.test=PlannedChangesIT,BackupFaultsIT,DamagedTargetIT,BalancedBackupIT,SwitchoverIT -Dkelvin.standby.seeds=10 \
 	  -Dkelvin.gaps.seeds=50 -Dkelvin.idle.seconds=660 -Dkelvin.stops=10 -Dkelvin.outage.seconds=60 -Dkelvin.damage.seeds=1000
