@@ -559,9 +559,10 @@ spec:
                 minimum: 1.0
                 type: integer
               failover:
-                description: Opens a standby without its primary, and loses the writes
-                  that it lacks. It takes effect only if it is status.standby.epoch
-                  + 1 and standby is false, so an old manifest cannot repeat it.
+                description: Opens a standby or a fenced cluster without its primary,
+                  and loses the writes that it lacks. It takes effect only if it is
+                  status.standby.epoch + 1 and standby is false, so an old manifest
+                  cannot repeat it.
                 minimum: 1.0
                 type: integer
               hibernate:
@@ -2163,8 +2164,8 @@ spec:
                 type: boolean
               standbyTimeline:
                 description: The timeline that a standby is to follow, as 16 hex digits.
-                  The standby discards data of another timeline. Only needed if the
-                  status asks for it.
+                  The cluster discards what it has beyond that timeline. Only needed
+                  if the status asks for it.
                 pattern: ^[0-9a-f]{16}$
                 type: string
               storage:
@@ -2597,6 +2598,10 @@ spec:
                   target:
                     description: URL or volume claim of the destination.
                     type: string
+                  twoPrimaries:
+                    description: True if a cluster of the same origin takes writes
+                      beside this one, and has the same destination.
+                    type: boolean
                 type: object
               certificatesExpireAt:
                 description: Time at which the certificates expire. The operator renews

@@ -239,10 +239,22 @@ groups:
       severity: critical
     annotations:
       manual: docs/alerts.md#kelvinfenced
-      summary: "The cluster {{ $labels.namespace }}/{{ $labels.job }} is fenced after a failover"
+      summary: "The cluster {{ $labels.namespace }}/{{ $labels.job }} is fenced"
       description: >-
-        It refuses writes, and can have some that the new primary lacks. Point its clients to the new primary. The
-        condition Stalled of its KvCluster says how to save those writes.
+        It refuses writes, and can have some that the primary lacks. Point its clients to the primary. The conditions
+        of its KvCluster say how it becomes a standby.
+
+  - alert: KelvinTwoPrimaries
+    expr: max by (namespace, name) (kelvin_cluster_backup_two_primaries) == 1
+    for: 1m
+    labels:
+      severity: critical
+    annotations:
+      manual: docs/alerts.md#kelvintwoprimaries
+      summary: "Another cluster takes writes beside KvCluster {{ $labels.namespace }}/{{ $labels.name }}"
+      description: >-
+        Both have one origin and one backup destination, and their data drift apart. Stop the clients of one. The
+        condition Degraded names the other: "kubectl -n {{ $labels.namespace }} describe kv {{ $labels.name }}".
 
   - alert: KelvinBackupFailing
     expr: |-

@@ -1,18 +1,23 @@
 package dev.kelvin.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Two clusters with TLS, users and a tenant switch over and back, and then fail over. */
+/** Two sites with one CA and one password fail over, come back and switch, in every order. */
 @NullMarked
 @Isolated("restarts the operator")
 class StandbyIT {
@@ -24,17 +29,22 @@ class StandbyIT {
 
   @TempDir Path dir;
 
-  /** A namespace stands for a region. It has its own Secrets. */
+  /** The one address of applications. */
+  private static String address() {
+    return "kv.%s.svc.cluster.local".formatted(EAST.namespace());
+  }
+
+  /** A namespace stands for a region. */
   private record Region(Scenario scenario, Cluster cluster, String target) {
     Region(Scenario scenario, String target) {
       this(scenario, new Cluster(scenario, "demo"), target);
     }
 
-    void create(boolean standby) {
+    void create(boolean standby, Path credentials) {
       scenario.secret(
           "bucket",
           "{AWS_ACCESS_KEY_ID: test, AWS_SECRET_ACCESS_KEY: test-secret, AWS_EC2_METADATA_DISABLED: 'true'}");
-      scenario.secret("app", "{password: %s}".formatted(scenario.namespace()));
+      scenario.kubectl("apply -k " + credentials);
       apply(standby);
       scenario.kubectl(
           """
@@ -50,8 +60,8 @@ class StandbyIT {
 
     void apply(boolean standby) {
       cluster.apply(
-          "{replicas: 3, standby: %s, tls: {}, auth: {users: [{name: app, roles: [root], passwordSecret: {name: app}}]}, tenantNamespaces: [{name: %s, prefix: /%2$s/}], resources: {requests: {cpu: 50m}}, backup: {target: %s, testSchedule: never}, bootstrap: {fromBackup: {optional: true}}}"
-              .formatted(standby, scenario.namespace(), target));
+          "{replicas: 3, standby: %s, tls: {extraNames: [%s]}, auth: {}, tenantNamespaces: [{name: %s, prefix: /%3$s/}], resources: {requests: {cpu: 50m}}, backup: {target: %s, testSchedule: never}}"
+              .formatted(standby, address(), scenario.namespace(), target));
     }
 
     Shell.Said attempt(String arguments) {
@@ -64,11 +74,22 @@ class StandbyIT {
       return said.output().strip();
     }
 
-    /** Its users and its tenant work with the Secrets of this region. */
-    void write(String value) {
+    /** The application reaches it by the one address, and its tenant works. */
+    void write(ClientPod application, String value) {
       cluster.awaitField("role", "Primary");
       cluster.awaitSettled(3);
-      run("app:" + scenario.namespace(), "put key " + value);
+      EAST.kubectl(
+          "create service externalname kv --external-name demo-client.%s.svc.cluster.local --dry-run=client -o yaml | kubectl -n %s apply -f -"
+              .formatted(scenario.namespace(), EAST.namespace()));
+      for (var without : List.of(ClientPod.NO_PASSWORD, ClientPod.NO_CERTIFICATE)) {
+        var put =
+            "%skelvin put key %s --endpoints https://%s.:2379".formatted(without, value, address());
+        Await.until(
+            "the application writes",
+            PATIENCE,
+            () -> application.shell(put).output(),
+            "OK\n"::equals);
+      }
       scenario.kubectl("wait kvtenant/orders --for=condition=Ready --timeout=3m");
       var tenant =
           scenario.kubectl(
@@ -94,7 +115,7 @@ class StandbyIT {
   }
 
   @Test
-  void theyNeverBothTakeWritesWhateverIsAppliedWhen() {
+  void theyNeverBothTakeWritesWhateverIsAppliedWhen() throws IOException {
     Kubernetes.get().withOperator();
     var server = new ServerPod(EAST, "versitygw", 7070);
     var target =
@@ -102,47 +123,88 @@ class StandbyIT {
             .formatted(server.address());
     var east = new Region(EAST, target);
     var west = new Region(WEST, target);
-    west.create(true);
+    var credentials = credentials();
+    west.create(true, credentials);
     EAST.secret("s3", "{unused: key}");
     server.start("--access test --secret test-secret --port :7070 --quiet posix /data", "s3");
     EAST.kubectl("exec versitygw -- mkdir /data/backups");
-    east.create(false);
-    east.write("first");
+    east.create(false, credentials);
+    var application = new ClientPod(EAST, "demo-app");
+    east.write(application, "first");
     west.awaitAsStandby("first");
     assertTrue(WEST.kubectl("get kv demo").matches("(?s).*ROLE +LAG.* Standby +\\d+ .*"));
+    assertTrue(plugin("status demo --context west").contains("up to the primary"));
+    WEST.kubectl("wait secret/orders-tenant --for=create --timeout=1m");
+    drill(west);
 
+    // The east is lost with its volumes, and comes back from its old manifest.
+    east.cluster().delete();
+    EAST.kubectl("delete pvc --selector app.kubernetes.io/instance=demo");
+    System.out.println(plugin("failover demo --context west --yes --timeout 3m"));
+    west.write(application, "second");
+    east.apply(false);
+    east.cluster().awaitSaid("Ready", "AwaitsDemotion", "set spec.standby to true");
+    east.assertRefuses("is a standby");
+    east.apply(true);
+    east.awaitAsStandby("second");
     var took = Stopwatch.start();
     System.out.println(
-        plugin("switchover demo --context east --to-context west") + " after " + took);
-    west.write("second");
-    east.awaitAsStandby("second");
+        plugin("switchover demo --context west --to-context east --timeout 3m") + " after " + took);
+    east.write(application, "third");
+    west.awaitAsStandby("third");
 
-    // The old manifest of the east comes once more, and that of the west later.
-    east.apply(false);
-    east.cluster().awaitSaid("Ready", "AwaitsDemotion", "spec.failover to 2");
-    east.assertRefuses("is a standby");
-    west.write("third");
-    west.apply(true);
+    // In Git, the order of the two edits does not matter.
+    west.apply(false);
+    west.cluster().awaitSaid("Ready", "AwaitsDemotion", "spec.failover to 3");
+    west.assertRefuses("is a standby");
+    east.apply(true);
     SHELL.run(
         "kubectl -n %s rollout restart deployment/%s"
             .formatted(Kubernetes.OPERATOR_NAMESPACE, Kubernetes.RELEASE));
-    east.cluster().awaitField("role", "Primary");
-    assertEquals("third", east.attempt("get key --print-value-only").output().strip());
-    east.write("fourth");
-    west.awaitAsStandby("fourth");
-    assertEquals(east.cluster().field("clusterId"), west.cluster().field("standby.timeline"));
+    west.write(application, "fourth");
+    east.awaitAsStandby("fourth");
 
-    System.out.println(plugin("failover demo --context west --yes"));
-    west.write("fifth");
-    // An idle primary would notice it within a minute.
-    east.attempt("put lost value");
-    east.cluster().awaitSaid("Stalled", "Fenced", "failed over");
-    east.assertRefuses("is fenced");
-    east.cluster()
-        .patch(
-            "{\"standby\": true, \"standbyTimeline\": \"%s\"}"
-                .formatted(west.cluster().field("standby.timeline")));
-    east.awaitAsStandby("fifth");
+    // A failover stops a primary that still runs, and has a write that is nowhere else.
+    west.cluster().patch("{\"paused\": true}");
+    WEST.kubectl("delete deployment demo-backup --cascade=foreground");
+    west.run("root:" + west.cluster().rootPassword(), "put lost value");
+    System.out.println(plugin("failover demo --context east --yes --timeout 3m"));
+    west.cluster().patch("{\"paused\": false}");
+    west.cluster().awaitSaid("Stalled", "Fenced", "set spec.standby to true");
+    west.assertRefuses("is fenced");
+    east.write(application, "fifth");
+    west.apply(true);
+    var timeline = east.cluster().field("standby.timeline");
+    west.cluster().awaitSaid("Stalled", "Fenced", "spec.standbyTimeline " + timeline);
+    west.cluster().patch("{\"standbyTimeline\": \"%s\"}".formatted(timeline));
+    west.awaitAsStandby("fifth");
+  }
+
+  /** Makes the Secrets of both sites as the manual shows it. */
+  private Path credentials() throws IOException {
+    var section = Project.read("docs/two-sites.md").split("\n## Shared credentials\n", 2)[1];
+    var blocks =
+        Pattern.compile("(?m)(^    .*\n)+")
+            .matcher(section)
+            .results()
+            .map(block -> block.group().stripIndent())
+            .toList();
+    var folder = Files.createDirectory(dir.resolve("kv"));
+    SHELL.run("cd %s && set -e\n%s".formatted(folder, blocks.get(0)));
+    Files.writeString(
+        folder.resolve("kustomization.yaml"), blocks.get(1).replaceFirst("resources:.*", ""));
+    return folder;
+  }
+
+  private void drill(Region standby) {
+    plugin("drill demo --context west --timeout 5m");
+    var copy = new Cluster(WEST, "demo-drill");
+    var app = "app:" + copy.password("app");
+    assertEquals("first\n", copy.kelvin(app, "get key --print-value-only").output());
+    assertEquals("OK\n", copy.kelvin(app, "put key drill").output());
+    WEST.kubectl("delete kv demo-drill --cascade=foreground");
+    assertFalse(WEST.kubectl("get pvc").contains("drill"));
+    standby.awaitAsStandby("first");
   }
 
   private String plugin(String arguments) {
@@ -158,6 +220,6 @@ class StandbyIT {
                     kubectl
                         + "config set-context %s --cluster %s --user %s --namespace %s"
                             .formatted(name, cluster, user, scenario.namespace())));
-    return SHELL.run(kubectl + "kelvin " + arguments + " --timeout 3m");
+    return SHELL.run(kubectl + "kelvin " + arguments);
   }
 }

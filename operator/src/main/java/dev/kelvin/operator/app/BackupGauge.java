@@ -16,7 +16,8 @@ enum BackupGauge {
   LAG_SECONDS("Age of the newest state in the target"),
   WINDOW_SECONDS("Length of the newest window that can be restored"),
   GAPS("Gaps before that window"),
-  LAST_TEST_TIMESTAMP_SECONDS("Time of the last test of the newest backup");
+  LAST_TEST_TIMESTAMP_SECONDS("Time of the last test of the newest backup"),
+  TWO_PRIMARIES("Whether a cluster of the same origin takes writes beside this one");
 
   final String description;
 
@@ -37,6 +38,7 @@ enum BackupGauge {
       case HEALTHY -> status.healthy() ? 1 : 0;
       case LAG_SECONDS -> number(status.lagSeconds());
       case WINDOW_SECONDS -> seconds(status.restorableTo()) - seconds(status.restorableFrom());
+      case TWO_PRIMARIES -> Boolean.TRUE.equals(status.twoPrimaries()) ? 1 : 0;
       case GAPS -> number(status.gaps());
       case LAST_TEST_TIMESTAMP_SECONDS ->
           status.lastTest() == null ? Double.NaN : seconds(status.lastTest().time());

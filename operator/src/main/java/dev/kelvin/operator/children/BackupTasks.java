@@ -120,6 +120,7 @@ public final class BackupTasks {
         // Kubernetes can run an init container again.
         .flagVariable("KELVIN_RESTORE_OVERWRITE", true)
         .flagVariable("KELVIN_RESTORE_ONCE", from.pinned() && effective.restoresOwnBackups())
+        .flagVariable("KELVIN_RESTORE_COPY", !effective.restoresOwnBackups())
         .option("result-file", RESULT);
   }
 

@@ -24,8 +24,10 @@ public record BackupStatus(
     @JsonPropertyDescription("Number of gaps before that window. kelvin backup list shows them.")
         @Nullable Integer gaps,
     @JsonPropertyDescription("Time of the next snapshot.") @Nullable String nextSnapshotAt,
-    @JsonPropertyDescription("The last test of the newest backup.")
-        @Nullable TestRestore lastTest) {
+    @JsonPropertyDescription("The last test of the newest backup.") @Nullable TestRestore lastTest,
+    @JsonPropertyDescription(
+            "True if a cluster of the same origin takes writes beside this one, and has the same destination.")
+        @Nullable Boolean twoPrimaries) {
 
   /** A state of the cluster. */
   public record Point(

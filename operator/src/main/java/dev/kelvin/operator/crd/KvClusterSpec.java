@@ -140,10 +140,10 @@ public record KvClusterSpec(
             "If true, the cluster follows the backups of a primary in backup.target, and takes no writes. A primary hands over when you set it. A standby takes over when you remove it, as soon as the primary has handed over. Needs cluster format 4. Default: false.")
         Boolean standby,
     @JsonPropertyDescription(
-            "Opens a standby without its primary, and loses the writes that it lacks. It takes effect only if it is status.standby.epoch + 1 and standby is false, so an old manifest cannot repeat it.")
+            "Opens a standby or a fenced cluster without its primary, and loses the writes that it lacks. It takes effect only if it is status.standby.epoch + 1 and standby is false, so an old manifest cannot repeat it.")
         @Min(1)
         Long failover,
     @JsonPropertyDescription(
-            "The timeline that a standby is to follow, as 16 hex digits. The standby discards data of another timeline. Only needed if the status asks for it.")
+            "The timeline that a standby is to follow, as 16 hex digits. The cluster discards what it has beyond that timeline. Only needed if the status asks for it.")
         @Pattern("^[0-9a-f]{16}$")
         String standbyTimeline) {}

@@ -14,6 +14,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class BackingUp implements Concern {
   static final String FAILS = "BackupFails";
+  private static final String TWO_PRIMARIES = "TwoPrimaries";
   static final String RESTORE_FAILS = "RestoreFails";
 
   /** Waits for the first word of the writer, so that a ready cluster has a backup. */
@@ -62,7 +63,16 @@ public final class BackingUp implements Concern {
     return tasks
         .trouble(Task.BACKUP)
         .or(() -> started(tasks).flatMap(BackingUp::failure))
-        .map(why -> new Trouble(FAILS, "the backup fails: " + BackupFields.ofWriter(why)));
+        .map(
+            why ->
+                hasRival(tasks)
+                    ? new Trouble(TWO_PRIMARIES, why)
+                    : new Trouble(FAILS, "the backup fails: " + BackupFields.ofWriter(why)));
+  }
+
+  /** Whether a related cluster takes writes beside this one. */
+  public static boolean hasRival(Tasks tasks) {
+    return started(tasks).filter(writer -> writer.reason().equals(TWO_PRIMARIES)).isPresent();
   }
 
   private static Optional<String> failure(WriterStatus writer) {

@@ -10,7 +10,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class BackupFields {
-  private static final Pattern OPTION = Pattern.compile("(?<![\\w-])--([a-z0-9-]+)");
+  /** The {@code --at} of {@code kelvin diff} stands for no field. */
+  private static final Pattern OPTION =
+      Pattern.compile("(?<![\\w-])(?<!--prefix '' )--([a-z0-9-]+)");
 
   private static final String WRITER = "spec.backup.";
   private static final String RESTORE = "spec.bootstrap.fromBackup.";
@@ -43,6 +45,7 @@ public final class BackupFields {
         message
             .replace("leave --timeline out", "remove spec.standbyTimeline")
             .replace("--timeline", "spec.standbyTimeline")
+            .replace("kelvin standby promote --force", "spec.failover")
             .replace("kelvin backup save", "a KvBackup of the primary"));
   }
 

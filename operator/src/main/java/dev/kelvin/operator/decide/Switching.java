@@ -107,7 +107,8 @@ final class Switching implements Concern {
       return tasks.backups().wanted() && tasks.run(Task.BACKUP).isPresent();
     }
     boolean isNew = role.timeline() == 0 && role.revision() <= 1;
-    return tasks.backups().wanted() && (role.isPrimary() ? !(standby && isNew) : role.unstored());
+    return tasks.backups().wanted()
+        && (role.isPrimary() ? !(standby && isNew) : role.unstored() || role.recovered());
   }
 
   private static Optional<Step> unfinished(View view) {
@@ -150,26 +151,27 @@ final class Switching implements Concern {
     return view.facts().tasks().is(Task.PROMOTE, State.RUNNING)
         ? View.wait(
             "AwaitsDemotion",
-            "the standby takes over when the primary has spec.standby: true; if the primary is lost, set spec.failover to %d",
+            "another cluster is the primary: to be its standby, set spec.standby to true. Otherwise this one takes over when the primary has spec.standby: true; if the primary is lost, set spec.failover to %d",
             role.epoch() + 1)
         : View.wait("Promoting", "waiting for the task that promotes the cluster");
   }
 
   private static Optional<Step> fenced(Standby role, Standby.Wish wish) {
-    if (role.revision() <= role.failoverRevision()) {
-      return wish.standby()
-          ? View.wait("Copying", "waiting for a copy of the new primary's data")
-          : View.wait(
-              FENCED,
-              "another cluster has failed over with all keys of this one: set spec.standby to true");
+    if (role.recovered()) {
+      return View.wait(
+          "AwaitsRecord",
+          "the recovered cluster opens when the backup destination confirms that no standby has taken over; if the destination is lost, set spec.failover to %d",
+          role.epoch() + 1);
     }
-    return View.wait(
-        FENCED,
-        "another cluster has failed over without the revisions %d to %d: save them with kelvin diff --prefix '' --at %d, then %s",
-        role.failoverRevision() + 1,
-        role.revision(),
-        role.failoverRevision(),
-        "discard them with spec.standby: true, and the new primary's status.standby.timeline in spec.standbyTimeline");
+    if (!wish.standby()) {
+      return View.wait(
+          FENCED,
+          "another cluster is the primary: to be its standby, set spec.standby to true, which discards nothing unasked; to take its place, set spec.failover to %d",
+          role.epoch() + 1);
+    }
+    return role.reason().equals(FENCED)
+        ? View.wait(FENCED, "%s", BackupFields.ofStandby(role.message()))
+        : View.wait("Copying", "waiting for a copy of the new primary's data");
   }
 
   static Optional<Trouble> trouble(View view) {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.NullMarked;
  * @param unstored whether it is no primary, and its last writes wait for the backup
  * @param reason why a standby does not follow, as a code; empty if it does
  * @param comparedRevision and {@code failoverRevision} are 0 if there is none
+ * @param recovered whether it is fenced after a recovery, until the record of primaries names it
  */
 @NullMarked
 public record Standby(
@@ -24,9 +25,10 @@ public record Standby(
     String reason,
     String message,
     long comparedRevision,
-    long failoverRevision) {
+    long failoverRevision,
+    boolean recovered) {
   public static final Standby NONE =
-      new Standby(Role.PRIMARY, 0, 0, 0, false, Duration.ZERO, "", "", 0, 0);
+      new Standby(Role.PRIMARY, 0, 0, 0, false, Duration.ZERO, "", "", 0, 0, false);
 
   /** The roles in {@code role.proto}. */
   public enum Role {

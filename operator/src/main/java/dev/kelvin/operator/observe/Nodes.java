@@ -103,7 +103,8 @@ public final class Nodes {
         standby.getProgress().getReason(),
         standby.getProgress().getMessage(),
         standby.getProgress().getMatchedRevision(),
-        standby.getFailover().getRevision());
+        standby.getFailover().getRevision(),
+        standby.getRecovered());
   }
 
   private static Optional<NodeStatus.State> state(State state) {

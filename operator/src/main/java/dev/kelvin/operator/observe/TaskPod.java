@@ -35,6 +35,9 @@ public record TaskPod(HasMetadata owner, Optional<Pod> pod) {
    */
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
+  /** The exit code after SIGTERM. */
+  private static final int TERMINATED = 143;
+
   /** Finds the pod among those of all tasks of the cluster. */
   public static TaskPod of(HasMetadata owner, List<Pod> pods) {
     return new TaskPod(
@@ -95,12 +98,20 @@ public record TaskPod(HasMetadata owner, Optional<Pod> pod) {
     return switch (state()) {
       case SUCCEEDED -> "";
       case FAILED -> failure.orElse("its pod is gone");
-      case RUNNING -> hasRunLong(now) ? "" : failure.orElse("");
+      case RUNNING -> hasRunLong(now) || wasStopped() ? "" : failure.orElse("");
       case WAITING ->
           failure
               .or(() -> pod.map(Pod::getStatus).map(Troubles::of).filter(why -> !why.isEmpty()))
               .orElseGet(() -> delay(now));
     };
+  }
+
+  /** Whether somebody has ended its last run, which is no failure of the task. */
+  private boolean wasStopped() {
+    return container()
+        .flatMap(Troubles::lastEnd)
+        .filter(end -> end.getExitCode() == TERMINATED)
+        .isPresent();
   }
 
   /** The snapshot that a Job has saved; empty if it has not, or if its pod is gone. */

@@ -59,7 +59,8 @@ final class BackupReport {
             .map(WriterStatus::lastTest)
             .map(test -> new BackupStatus.TestRestore(test.time(), test.ok(), test.restored()))
             .or(() -> last.map(BackupStatus::lastTest))
-            .orElse(null));
+            .orElse(null),
+        BackingUp.hasRival(tasks) ? true : null);
   }
 
   static BackupStatus.Point point(WriterStatus.Point point) {

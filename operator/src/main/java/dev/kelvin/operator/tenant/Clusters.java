@@ -47,9 +47,23 @@ public final class Clusters {
 
   /** Whether the status says that clients can read and write. */
   public static boolean isAvailable(KvCluster cluster) {
+    return answers(cluster) && isPrimary(cluster);
+  }
+
+  /** Whether the status says that the cluster takes no writes, and that clients have to log in. */
+  static boolean isClosedStandby(KvCluster cluster) {
+    return answers(cluster)
+        && !isPrimary(cluster)
+        && String.valueOf(cluster.getStatus().security()).endsWith("Auth");
+  }
+
+  private static boolean isPrimary(KvCluster cluster) {
+    var role = cluster.getStatus().role();
+    return role == null || role.equals(Standby.Role.PRIMARY.word());
+  }
+
+  private static boolean answers(KvCluster cluster) {
     return Optional.ofNullable(cluster.getStatus())
-        .filter(
-            status -> status.role() == null || status.role().equals(Standby.Role.PRIMARY.word()))
         .map(KvClusterStatus::conditions)
         .orElse(List.of())
         .stream()
@@ -81,25 +95,40 @@ public final class Clusters {
 
   /** The caller has to close the session. */
   Connection connect(KvCluster cluster) throws Obstacle, AdminException {
-    var effective = Effective.of(cluster);
     if (!isAvailable(cluster)) {
       throw new Obstacle(
           Reason.ClusterUnavailable,
           "the KvCluster is starting, down, asleep or a standby: see its status");
     }
+    var secrets = secrets(cluster);
+    var leader = leader(cluster);
+    var address = new AdminAddress(leader.getStatus().getPodIP(), clientPort);
+    if (secrets.nodes().isPresent()) {
+      var host = Children.names(cluster).host(leader.getMetadata().getName());
+      address = secured(address, host, secrets.nodes().get());
+    }
+    var session = admin.auth(address);
+    try {
+      return new Connection(session, logIn(session, cluster), secrets);
+    } catch (Obstacle | AdminException | RuntimeException e) {
+      session.close();
+      throw e;
+    }
+  }
+
+  /** Reads what the Secrets of clients are made from. */
+  ClientSecret secrets(KvCluster cluster) throws Obstacle {
+    var effective = Effective.of(cluster);
     if (effective.paused()) {
       throw new Obstacle(Reason.ClusterPaused, "nothing changes while the KvCluster is paused");
     }
     var names = Children.names(cluster);
-    var leader = leader(cluster);
     Optional<CertificateFiles> nodes = Optional.empty();
-    var address = new AdminAddress(leader.getStatus().getPodIP(), clientPort);
-    if (PodTls.of(leader) != Mode.OFF) {
-      var files =
-          certificate(names, names.nodeCertificate())
-              .orElseThrow(() -> unreachable("the nodes have no usable certificate"));
-      nodes = Optional.of(files);
-      address = secured(address, names.host(leader.getMetadata().getName()), files);
+    if (PodTls.of(leader(cluster)) != Mode.OFF) {
+      nodes =
+          Optional.of(
+              certificate(names, names.nodeCertificate())
+                  .orElseThrow(() -> unreachable("the nodes have no usable certificate")));
     } else if (effective.tlsMode() != Mode.OFF) {
       throw unreachable("the leader has no TLS yet");
     }
@@ -107,13 +136,7 @@ public final class Clusters {
         nodes
             .filter(_ -> effective.ownAuthority())
             .flatMap(_ -> certificate(names, names.authority()));
-    var session = admin.auth(address);
-    try {
-      return new Connection(session, logIn(session, cluster), nodes, authority);
-    } catch (Obstacle | AdminException | RuntimeException e) {
-      session.close();
-      throw e;
-    }
+    return new ClientSecret(cluster, nodes, authority);
   }
 
   private Pod leader(KvCluster cluster) throws Obstacle {

@@ -73,8 +73,7 @@ final class Provisioner {
       if (e.getCode() == HttpURLConnection.HTTP_CONFLICT) {
         return;
       }
-      obstacle =
-          new Obstacle(Reason.Refused, "the Secret cannot be written: %s".formatted(Words.of(e)));
+      obstacle = TenantSecret.unwritten(e);
     }
     if (store.has(TenantName.of(tenant))) {
       report.hindered(obstacle);
@@ -114,7 +113,7 @@ final class Provisioner {
       checkCluster();
       admission.checkNew(tenant, store);
     }
-    var password = TenantSecret.write(client, tenant, cluster, connection, now);
+    var password = TenantSecret.write(client, tenant, connection.secrets(), now);
     if (!present) {
       store.add(owner, prefix, limits, password);
     }

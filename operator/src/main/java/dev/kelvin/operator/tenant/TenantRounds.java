@@ -54,7 +54,11 @@ public final class TenantRounds {
     }
     Obstacle obstacle;
     try {
-      serve(name, cluster, tenants);
+      if (Clusters.isClosedStandby(cluster)) {
+        prepare(cluster, tenants);
+      } else {
+        serve(name, cluster, tenants);
+      }
       return !tenants.isEmpty();
     } catch (Obstacle e) {
       obstacle = e;
@@ -79,6 +83,29 @@ public final class TenantRounds {
     return clusters.watches(cluster.namespace())
         && !cluster.namespace().equals(tenant.getMetadata().getNamespace())
         && !wasAdded(tenant);
+  }
+
+  /** A standby has the users of its primary, but applications need their Secrets to start. */
+  private void prepare(KvCluster cluster, List<KvTenant> tenants) throws Obstacle {
+    var secrets = clusters.secrets(cluster);
+    var admission = new Admission(cluster);
+    var standby =
+        new Obstacle(
+            Reason.ClusterUnavailable,
+            "the KvCluster is no primary; the Secret is ready for its promotion");
+    for (var tenant : tenants) {
+      var obstacle = admission.denial(tenant).orElse(standby);
+      try {
+        if (admission.denial(tenant).isEmpty() && !tenant.isMarkedForDeletion()) {
+          TenantSecret.write(client, tenant, secrets, clock.instant());
+        }
+      } catch (Obstacle e) {
+        obstacle = e;
+      } catch (KubernetesClientException e) {
+        obstacle = TenantSecret.unwritten(e);
+      }
+      postpone(tenant, obstacle);
+    }
   }
 
   private void serve(ClusterName name, KvCluster cluster, List<KvTenant> tenants)

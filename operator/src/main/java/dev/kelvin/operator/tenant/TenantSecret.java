@@ -2,15 +2,16 @@ package dev.kelvin.operator.tenant;
 
 import dev.kelvin.operator.act.Patches;
 import dev.kelvin.operator.certificates.ClientSecret;
-import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.crd.KvTenant;
 import dev.kelvin.operator.observe.Passwords;
+import dev.kelvin.operator.report.Words;
 import dev.kelvin.operator.tenant.Obstacle.Reason;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,10 @@ import java.util.TreeMap;
 
 /** Keeps the Secret of a KvTenant, which is the only record of its password. */
 final class TenantSecret {
+  /** Marks a Secret whose password somebody has chosen, so that two sites can share it. */
+  private static final String KEEP_PASSWORD = "kelvin.dev/keep-password";
+
+  private static final int MIN_PASSWORD_CHARS = 20;
 
   private TenantSecret() {}
 
@@ -29,12 +34,7 @@ final class TenantSecret {
   }
 
   /** Creates or corrects the Secret, and returns the password in it. */
-  static String write(
-      KubernetesClient client,
-      KvTenant tenant,
-      KvCluster cluster,
-      Connection connection,
-      Instant now)
+  static String write(KubernetesClient client, KvTenant tenant, ClientSecret content, Instant now)
       throws Obstacle {
     var secrets = client.secrets().inNamespace(tenant.getMetadata().getNamespace());
     var present = Optional.ofNullable(secrets.withName(name(tenant)).get());
@@ -46,13 +46,24 @@ final class TenantSecret {
     }
     var owner = TenantName.of(tenant);
     var username = present.flatMap(secret -> ClientSecret.text(secret, ClientSecret.USERNAME));
+    boolean given =
+        present
+            .filter(
+                secret -> "true".equals(secret.getMetadata().getAnnotations().get(KEEP_PASSWORD)))
+            .isPresent();
     var password =
         present
             .flatMap(secret -> ClientSecret.text(secret, ClientSecret.PASSWORD))
-            .filter(kept -> username.equals(Optional.of(owner.account(kept))))
+            .filter(kept -> given || username.equals(Optional.of(owner.account(kept))))
             .orElseGet(Passwords::randomText);
+    if (password.length() < MIN_PASSWORD_CHARS) {
+      throw new Obstacle(
+          Reason.Refused,
+          "the password in the Secret %s needs at least %d characters, because the name of its user has a digest of it"
+              .formatted(name(tenant), MIN_PASSWORD_CHARS));
+    }
     var data =
-        new ClientSecret(cluster, connection.nodes(), connection.authority())
+        content
             .data(present, owner.account(password), password, tenant.getSpec().prefix(), now)
             .orElseThrow(
                 () ->
@@ -64,6 +75,10 @@ final class TenantSecret {
       correct(client, tenant, present.get(), data);
     }
     return password;
+  }
+
+  static Obstacle unwritten(KubernetesClientException e) {
+    return new Obstacle(Reason.Refused, "the Secret cannot be written: %s".formatted(Words.of(e)));
   }
 
   private static void correct(

@@ -53,7 +53,8 @@ class SwitchingTest {
             reason,
             "why",
             0,
-            90);
+            90,
+            reason.equals("recovered"));
   }
 
   private void runs(Task task) {
@@ -129,10 +130,27 @@ class SwitchingTest {
   }
 
   @Test
-  void aFencedClusterWaitsForAPersonAndNamesWhatOnlyItHas() {
+  void aFencedClusterNamesTheEditThatMakesItAStandbyAndThenWhatItWouldDiscard() {
     is(Role.FENCED, false, 0, "");
     var stalled = given.condition(Condition.Type.STALLED);
     assertEquals("Fenced", stalled.reason());
-    assertTrue(stalled.message().contains("revisions 91 to 100"), stalled.message());
+    assertTrue(stalled.message().contains("set spec.standby to true"), stalled.message());
+
+    given.standbyWish = new Standby.Wish(true, 0);
+    runs(Task.STANDBY);
+    assertEquals("Copying", given.waits());
+    is(Role.FENCED, false, 0, "Fenced");
+    assertEquals("why", given.condition(Condition.Type.STALLED).message());
+    assertEquals(
+        "kelvin diff --prefix '' --at 7; then spec.standbyTimeline 1",
+        BackupFields.ofStandby("kelvin diff --prefix '' --at 7; then --timeline 1"));
+  }
+
+  @Test
+  void aRecoveredClusterGetsTheWriterThatOpensIt() {
+    is(Role.FENCED, false, 0, "recovered");
+    assertEquals(new Step.StartTask(Task.BACKUP), given.step());
+    runs(Task.BACKUP);
+    assertEquals("AwaitsRecord", given.waits());
   }
 }

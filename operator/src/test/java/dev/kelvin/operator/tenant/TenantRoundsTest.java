@@ -22,7 +22,9 @@ import dev.kelvin.proto.tenant.Tenant;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -218,6 +220,61 @@ class TenantRoundsTest {
   }
 
   @Test
+  void atAStandbyAnAllowedTenantHasTheSecretThatWorksAfterThePromotion() throws AdminException {
+    platform.create(ORDERS, "prefix: /shop/o/");
+    platform.create("bank/a", "prefix: /bank/");
+    platform.api.put(
+        Platform.CLUSTER,
+        platform
+            .api
+            .held(Platform.CLUSTER)
+            .replace("\"leader\"", "\"role\": \"Standby\", \"security\": \"Auth\", \"leader\""));
+    platform.round();
+    var secret = platform.secret(ORDERS).orElseThrow();
+    assertEquals("ClusterUnavailable", platform.reason(ORDERS));
+    assertEquals(Optional.empty(), platform.secret("bank/a"));
+    assertEquals(List.of(), platform.accounts());
+
+    platform.allow(SHOP);
+    platform.round();
+    assertEquals(RIGHTS, platform.rights(secret));
+  }
+
+  @Test
+  void aMarkedSecretKeepsItsPasswordIfThatIsLongEnough() throws AdminException {
+    platform.create(ORDERS, "prefix: /shop/o/");
+    givePassword("short");
+    platform.round();
+    assertEquals("Refused", platform.reason(ORDERS));
+
+    var password = "the same at both of the sites";
+    givePassword(password);
+    platform.round();
+    var secret = platform.secret(ORDERS).orElseThrow();
+    assertEquals(Optional.of(password), ClientSecret.text(secret, "password"));
+    assertEquals(RIGHTS, platform.rights(secret));
+  }
+
+  private void givePassword(String password) {
+    platform.api.put(
+        Platform.secretPath(ORDERS + "-tenant"),
+        """
+        apiVersion: v1
+        kind: Secret
+        metadata:
+          name: orders-tenant
+          namespace: shop
+          uid: given
+          resourceVersion: "1"
+          labels: {kelvin.dev/tenant: orders}
+          annotations: {kelvin.dev/keep-password: "true"}
+        data: {password: %s}
+        """
+            .formatted(
+                Base64.getEncoder().encodeToString(password.getBytes(StandardCharsets.UTF_8))));
+  }
+
+  @Test
   void noPasswordIsSentBeforeTheLeaderHasTheTlsOfTheSpec() throws AdminException {
     platform.create(ORDERS, "prefix: /shop/o/");
     platform.cluster("tls: {}, tenantNamespaces: [%s]".formatted(SHOP), true, 3);
@@ -233,8 +290,10 @@ class TenantRoundsTest {
     TenantSecret.write(
         platform.api.client(),
         platform.tenant(ORDERS),
-        Serialization.unmarshal(platform.api.held(Platform.CLUSTER), KvCluster.class),
-        new Connection(platform.root, true, Optional.of(nodes), Optional.empty()),
+        new ClientSecret(
+            Serialization.unmarshal(platform.api.held(Platform.CLUSTER), KvCluster.class),
+            Optional.of(nodes),
+            Optional.empty()),
         now);
     var data = platform.api.writes.getFirst().body().get("data");
     assertEquals(
