@@ -271,6 +271,8 @@ class AuthorsTest {
 
   private long authorRows() throws Exception {
     store.flush();
+    // An open store merges files, and deletes those that the second reader is about to open.
+    store.close();
     var live = dir.resolve("store").resolve(Files.readString(dir.resolve("store/live")).strip());
     long count = 0;
     try (var db = RocksDB.openReadOnly(live.toString());
@@ -279,6 +281,8 @@ class AuthorsTest {
         count++;
       }
     }
+    store = Store.open(FileStoreDirectory.open(dir.resolve("store")), CONFIG);
+    feed = new Feed(store);
     return count;
   }
 
