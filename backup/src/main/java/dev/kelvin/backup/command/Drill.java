@@ -48,7 +48,11 @@ final class Drill {
       if (state.getGuard() != Guard.UNGUARDED) {
         command.environment().put("KELVIN_ROOT_PASSWORD", rootPassword(session, output));
       }
-      return command.start().onExit().join().exitValue();
+      int exit = command.start().onExit().join().exitValue();
+      // After a signal, this waits for the hook, which ends the process.
+      synchronized (Drill.class) {
+        return exit;
+      }
     }
   }
 
@@ -80,7 +84,7 @@ final class Drill {
     return command;
   }
 
-  private static void end(WorkDirectory work, Output output) {
+  private static synchronized void end(WorkDirectory work, Output output) {
     ProcessHandle.current()
         .children()
         .filter(ProcessHandle::destroy)

@@ -41,7 +41,7 @@ class PrimaryRecordIT {
   }
 
   private Backup target(String name) throws IOException {
-    return Backup.inDirectory(directory.resolve(name), "");
+    return Backup.inDirectory(directory.resolve(name), "127.0.0.1:" + FreePorts.take());
   }
 
   private Site site(String rootPassword, String... options) throws IOException {
@@ -149,6 +149,9 @@ class PrimaryRecordIT {
     east.await("open", () -> east.standing().isPrimary());
     west.awaitRevision(east.put("key", "recovered"));
 
+    // The flag works again only after a start without it.
+    node.stop();
+    node.start().awaitReady();
     var disk = directory.resolve("disk");
     east.nodes.copyDiskTo(disk);
     east.succeeded(east.demote());
@@ -205,8 +208,8 @@ class PrimaryRecordIT {
     east.put("large", large);
     west.awaitRevision(east.put("k".repeat(700_000), "long key"));
     assertEquals(large, west.get("large"));
-    assertEquals(
-        east.nodes.state().keys(), RandomHistory.read(west).keys().values().stream().toList());
+    var all = Nodes.rangeRequest("\0", "\0").setSerializable(true).build();
+    assertEquals(east.nodes.state().keys(), west.client.call(Method.LOCAL_RANGE, all).getKvsList());
 
     east.startWriter("--user=root:old");
     west.startFollower("--user=root:old");
