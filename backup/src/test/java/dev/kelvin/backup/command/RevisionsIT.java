@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -53,6 +54,9 @@ class RevisionsIT {
   private final List<Snapshot> snapshots = new ArrayList<>();
   private final List<ServerProcess> servers = new ArrayList<>();
   private final List<Process> agents = new ArrayList<>();
+
+  /** Has the record of who is primary, from a failover until the next restore. */
+  private Optional<Backup> home = Optional.empty();
 
   @AfterEach
   void end() {
@@ -127,6 +131,7 @@ class RevisionsIT {
 
   private NodeProcess restore(Snapshot snapshot, NodeProcess lost) {
     clients.write(lost);
+    home = Optional.empty();
     var node = start("--bootstrap", "--from-snapshot=" + snapshot.file);
     clients.wentBackTo(snapshot.revision, node);
     return node;
@@ -166,7 +171,11 @@ class RevisionsIT {
           "--node=" + survivor.peerAddress(),
           Long.toHexString(id));
     }
-    clients.wentBackTo(revision, survivor.awaitReady());
+    survivor.awaitReady();
+    if (home.isPresent()) {
+      kelvin(survivor, home.get().argumentsOf("standby", "promote").toArray(String[]::new));
+    }
+    clients.wentBackTo(revision, survivor);
     return survivor;
   }
 
@@ -186,6 +195,7 @@ class RevisionsIT {
     kelvin(
         standby,
         backup.argumentsOf("standby", "promote", "--force", "--yes").toArray(String[]::new));
+    home = Optional.of(backup);
     clients.wentBackTo(revision, standby);
     return standby;
   }
