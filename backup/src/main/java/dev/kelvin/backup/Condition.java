@@ -24,7 +24,7 @@ public record Condition(Reason reason, String message) {
           when e.code() == ServerException.PERMISSION_DENIED || ApiError.needsLogin(message, "") ->
           new Condition(
               Reason.CLUSTER_REFUSED,
-              "a backup needs a user with the role root; the cluster says: " + message);
+              "this needs a user with the role root; the cluster says: " + message);
       case ServerException _ ->
           new Condition(Reason.CLUSTER_REFUSED, "the cluster says: " + message);
       default ->

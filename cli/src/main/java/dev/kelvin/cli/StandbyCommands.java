@@ -98,7 +98,9 @@ public final class StandbyCommands {
                 "TARGET",
                 actions.apply(Verb.MOVE),
                 "Makes TARGET the home of a primary: the destination that says who is primary.")
-            .with(Option.flag("--yes", "Does not ask."));
+            .with(
+                Option.flag("--force", "Also if the present home cannot confirm the primary."),
+                Option.flag("--yes", "Does not ask."));
     return Command.group(
         "standby",
         SUMMARY,

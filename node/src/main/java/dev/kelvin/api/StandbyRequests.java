@@ -85,6 +85,7 @@ public final class StandbyRequests {
             .addAllRestoredFrom(reader.provenance().getClusterIdsList())
             .addAllRecoveredFrom(node.cluster().ancestors())
             .setUnused(reader.revision() == 1 && reader.leaseCount() == 0)
+            .setWithoutAgent(Standbys.isWithoutAgent(journal, System.currentTimeMillis()))
             .setOwnRootPassword(!reader.auth().localRootHash().isEmpty())
             .build());
   }

@@ -74,7 +74,9 @@ final class Drill {
     var command = new ProcessBuilder(words).inheritIO();
     // The variables of this host can name the files and the members of the standby.
     var variables = command.environment();
-    variables.keySet().removeIf(name -> name.startsWith("KELVIN_"));
+    variables
+        .keySet()
+        .removeIf(name -> name.startsWith("KELVIN_") && !name.equals("KELVIN_JAVA_OPTS"));
     variables.put("KELVIN_NAME", "drill");
     variables.put("KELVIN_LISTEN_CLIENT", given.text("--listen"));
     variables.put("KELVIN_LISTEN_HTTP", "127.0.0.1:0");

@@ -77,6 +77,12 @@ record Options(Given given, Map<String, String> environment) {
     var url = given.parameter(0);
     if (url.startsWith("file:///")) {
       refuse(BackupCommands.S3.stream().map(Option::name), "a target s3://BUCKET/PREFIX");
+    }
+    return target(url);
+  }
+
+  Target target(String url) throws IOException {
+    if (url.startsWith("file:///")) {
       return new DirectoryTarget(Path.of(url.substring("file://".length())));
     }
     var s3 = S3_URL.matcher(url);

@@ -7,10 +7,12 @@ import dev.kelvin.backup.primary.Site;
 import dev.kelvin.backup.primary.Standing;
 import dev.kelvin.backup.primary.Takeover;
 import dev.kelvin.backup.repository.Point;
+import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.backup.repository.Timeline;
 import dev.kelvin.backup.standby.Following;
 import dev.kelvin.backup.standby.ForcedPromotion;
 import dev.kelvin.backup.standby.Switchover;
+import dev.kelvin.backup.storage.TimedTarget;
 import dev.kelvin.cli.Durations;
 import dev.kelvin.cli.Exit;
 import dev.kelvin.cli.FailedException;
@@ -94,8 +96,15 @@ final class StandbyActions {
     if (cluster.state().getRecovered()) {
       return "the recovered cluster opens when kelvin backup run has reached its home; if that is lost, use kelvin standby promote --force";
     }
+    if (cluster.status().getWithoutAgent()) {
+      return "no backup agent works at the home, so standbys get nothing, and a failover would not fence this cluster; run kelvin backup run "
+          + home(cluster);
+    }
     if (cluster.isFenced()) {
-      return Takeover.fenced().getMessage();
+      return cluster.progress().getReason().isEmpty() ? Takeover.fenced().getMessage() : null;
+    }
+    if (!cluster.status().getStored()) {
+      return "the last changes of this cluster are in no backup yet; see that its kelvin backup run works";
     }
     return !cluster.isPrimary() && (!cluster.hasData() || cluster.lagSeconds() > SILENCE_SECONDS)
         ? "nothing arrives; see that kelvin standby follow runs here, and kelvin backup run at the primary"
@@ -117,9 +126,13 @@ final class StandbyActions {
         behind ? state.getHandedOver() : null,
         progress.getMatchedRevision() == 0 ? null : progress.getMatchedRevision(),
         state.getFailover().getRevision() == 0 ? null : pointOf(state.getFailover()),
-        cluster.hasHome() ? state.getRecord().getHome().getPlace() : null,
+        cluster.hasHome() ? home(cluster) : null,
         troubled ? progress.getReason() : null,
         troubled ? progress.getMessage() : null);
+  }
+
+  private static String home(Standing cluster) {
+    return cluster.state().getRecord().getHome().getPlace();
   }
 
   private static Point pointOf(Failover failover) {
@@ -169,10 +182,21 @@ final class StandbyActions {
             .setKeepRootPassword(given.flag("--keep-root-password"))
             .build();
     var client = context.session().client();
+    var before = Standing.of(client);
+    // A look at the record would fence the copy of a drill, and a failover would then open it.
+    if (before.isPrimary() && !before.hasHome()) {
+      return isPrimary(context, before);
+    }
+    if (before.status().getOwnRootPassword() && !request.getKeepRootPassword()) {
+      context
+          .output()
+          .note(
+              "after the promotion, root has only the primary's password; kelvin backup run at this site needs that one");
+    }
     if (force) {
       return failOver(context, request, given.has("--wait") ? limit : SILENCE_LIMIT);
     }
-    if (Standing.of(client).isPrimary()) {
+    if (before.isPrimary()) {
       var cluster = RecordWatch.of(context.repository()).look(Site.of(client)).cluster();
       if (cluster.isPrimary()) {
         return isPrimary(context, cluster);
@@ -232,7 +256,7 @@ final class StandbyActions {
         .ifPresent(
             why ->
                 output.note(
-                    "the old primary is not fenced yet (%s); stop its clients. kelvin backup run for this cluster fences it when the destination is back"
+                    "the old primary is not fenced yet (%s); stop its clients. kelvin backup run for this cluster fences it when the destination is back, unless a later promotion gets there first"
                         .formatted(why.message())));
     var failover = forced.primary().state().getFailover();
     return output.success(
@@ -243,19 +267,40 @@ final class StandbyActions {
 
   static int move(Context context) throws IOException {
     var site = Site.of(context.session().client());
+    var cluster = site.standing();
+    if (cluster.isPrimary() && cluster.hasHome()) {
+      confirmAtHome(context, site, home(cluster));
+    }
     var place = context.repository().place();
-    context
-        .output()
-        .note(
-            "after a move, a failover through the old destination does not fence this cluster; have all standbys follow "
-                + place);
     confirm(context.given(), "Move the record?");
-    boolean moved = new Takeover(RecordWatch.of(context.repository()), site).move();
+    if (!new Takeover(RecordWatch.of(context.repository()), site).move()) {
+      return context
+          .output()
+          .success(summary(site.standing()), "The home is %s already.".formatted(place));
+    }
     return context
         .output()
         .success(
             summary(site.standing()),
-            (moved ? "The home is now %s." : "The home is %s already.").formatted(place));
+            "The home is now %s. Give it to kelvin backup run and kelvin standby follow at all sites: a failover through the old one does not fence this cluster."
+                .formatted(place));
+  }
+
+  /** A primary that has been replaced would otherwise leave the record that says so. */
+  private static void confirmAtHome(Context context, Site site, String home) throws IOException {
+    try (var target = context.options().target(home)) {
+      var repository = context.repository();
+      var timed =
+          new Repository(
+              new TimedTarget(target, SILENCE_LIMIT), repository.codec(), repository.work());
+      var doubt = new Takeover(RecordWatch.of(timed), site).confirmPrimary();
+      if (doubt.isPresent() && !context.given().flag("--force")) {
+        throw new BackupException(
+            Reason.NOT_HOME,
+            "the home %s cannot confirm that this cluster is still the primary (%s); if no standby has taken over, add --force"
+                .formatted(home, doubt.get().message()));
+      }
+    }
   }
 
   private static void confirm(Given given, String question) throws IOException {

@@ -109,7 +109,7 @@ public record Course(Way way, long timelineId, Optional<Condition> notice) {
       throw new BackupException(
           Reason.NOT_HOME,
           verdict.records().doubt(standby).orElseThrow().message()
-              + "; a standby of another home has to be a new cluster");
+              + "; a standby of another home has to be a new cluster, and if there is no primary, kelvin standby promote --force opens this one");
     }
     return new Course(Way.STAY, ownId, verdict.warning());
   }

@@ -74,7 +74,7 @@ public record Succession(String place, List<PrimaryRecord> all) {
           : new Condition(
               Reason.NOT_HOME,
               place
-                  + " has lost the record of who is primary; kelvin standby move at the primary writes it again");
+                  + " has lost the record of who is primary; kelvin standby move --force at the primary writes it again");
     }
     if (all.isEmpty()) {
       return new Condition(Reason.NOT_HOME, place + " has no record of who is primary yet");

@@ -130,6 +130,35 @@ public record Takeover(RecordWatch watch, Site site) {
     }
   }
 
+  /** Returns why a standby can lack changes of a primary that its journal has not shown it. */
+  public Optional<Condition> unseenPrimary() {
+    var standby = site.standing();
+    try {
+      var read = watch.records().read();
+      if (read.doubt(standby).isPresent()
+          || read.last().getNumber() <= standby.state().getRecord().getNumber()
+          || read.last().getClusterId() == standby.status().getClusterId()) {
+        return Optional.empty();
+      }
+      return Optional.of(
+          new Condition(
+              Reason.NO_BACKUP,
+              "the cluster %s has become the primary, and this one has none of its changes"
+                  .formatted(Timeline.idOf(read.last().getClusterId()))));
+    } catch (IOException | BackupException e) {
+      return Optional.of(Condition.of(e));
+    }
+  }
+
+  /** Fences a primary that the record does not name. Returns why the record cannot tell. */
+  public Optional<Condition> confirmPrimary() {
+    try {
+      return watch.look(site).warning();
+    } catch (IOException | BackupException e) {
+      return Optional.of(Condition.of(e));
+    }
+  }
+
   /** Makes the destination the home of a primary. Returns false if it is that already. */
   public boolean move() throws IOException {
     var verdict = watch.look(site);
@@ -140,7 +169,7 @@ public record Takeover(RecordWatch watch, Site site) {
           Reason.CLUSTER_REFUSED,
           primary.isPrimary()
               ? "this cluster has no record to move; the first kelvin standby follow writes one"
-              : "this cluster is no primary; give the --endpoints of the primary");
+              : "this cluster is no primary; give the --endpoints of the primary, or make one with kelvin standby promote");
     }
     if (read.doubt(primary).isEmpty()) {
       return false;

@@ -56,7 +56,7 @@ public final class ForcedPromotion {
       position = round.standby().position();
       failures = stuck ? failures + (round.trouble().isPresent() ? 1 : 0) : 0;
       if (round.current() || round.standby().isPrimary() || failures == MAX_FAILURES) {
-        return round.trouble();
+        return round.trouble().or(takeover::unseenPrimary);
       }
       Uninterruptibles.sleepUninterruptibly(PAUSE);
     }

@@ -50,10 +50,11 @@ final class LostChanges {
     var start = Succession.positionOf(origin);
     var changes = new LostChanges(start);
     var parts = new ArrayList<String>();
-    if (cluster.position().getRevision() > origin.getRevision()) {
+    long first = origin.getRevision() + 1;
+    long last = cluster.position().getRevision();
+    if (last >= first) {
       parts.add(
-          "the revisions %d to %d"
-              .formatted(origin.getRevision() + 1, cluster.position().getRevision()));
+          last == first ? "revision " + last : "the revisions %d to %d".formatted(first, last));
     }
     boolean whole = changes.read(cluster, repository, client);
     changes.names.forEach((kind, some) -> parts.add("changes of the " + kind + " " + list(some)));

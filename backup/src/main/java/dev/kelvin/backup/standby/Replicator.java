@@ -208,7 +208,7 @@ final class Replicator {
           ? new BackupException(Reason.DAMAGED, "timeline " + timeline.id() + " has no snapshot")
           : new BackupException(
               Reason.NOT_COVERED,
-              "timeline %s has no snapshot that has reached revision %d of this standby; take one with kelvin backup save, or follow with a new cluster"
+              "timeline %s has no snapshot that has reached revision %d of this standby; if the primary has that revision, take one with kelvin backup save, and otherwise follow with a new cluster"
                   .formatted(timeline.id(), standby.position().getRevision()));
     }
     return snapshots;

@@ -120,7 +120,7 @@ final class WriterState {
     var others = timelines.unrelatedTo(own.id());
     if (!others.isEmpty()) {
       logOnce(
-          "the target also has backups of clusters from which this one does not descend, so a restore needs --timeline: "
+          "the target also has backups of clusters from which this one does not descend, so a restore can need --timeline: "
               + others.stream().map(Timeline::id).collect(Collectors.joining(", ")));
     }
     synchronized (this) {

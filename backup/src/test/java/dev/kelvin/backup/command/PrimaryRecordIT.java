@@ -98,6 +98,40 @@ class PrimaryRecordIT {
     assertRefusesWrites(east, "is a standby");
   }
 
+  @Test
+  void aPrimaryMovesItsHomeOnlyIfThatNamesItOrByForce() throws Exception {
+    var pair = pair();
+    var east = pair.primary();
+    var west = pair.standby();
+    east.kill("run");
+    west.succeeded(west.promote("--force", "--yes"));
+    east.failed(east.runWith(target("second"), "move", "--force", "--yes"), "is no primary");
+    assertRefusesWrites(east, "is fenced");
+
+    Files.move(directory.resolve("home/target"), directory.resolve("lost"));
+    west.failed(west.runWith(target("third"), "move", "--yes"), "add --force");
+    west.succeeded(west.runWith(target("third"), "move", "--force", "--yes"));
+    assertTrue(west.standing().status().getWithoutAgent());
+    west.startWriter(target("third"));
+    west.await("an agent at the home", () -> !west.standing().status().getWithoutAgent());
+  }
+
+  @Test
+  void aFailoverNamesAPrimaryOfWhichItHasNothing() throws Exception {
+    var pair = pair();
+    var east = pair.primary();
+    var west = pair.standby();
+    east.succeeded(east.demote());
+    var third = site("");
+    third.startFollower();
+    third.await("the demotion", () -> third.standing().state().getHandedOver());
+    west.succeeded(west.promote());
+    west.put("key", "in no backup");
+    var said = third.promote("--force", "--yes");
+    third.succeeded(said);
+    assertTrue(said.err().contains("this one has none of its changes"), said.err());
+  }
+
   private Site restored(String... options) throws IOException {
     var backup = target("home");
     backup.restore(options);
@@ -250,6 +284,10 @@ class PrimaryRecordIT {
     var there = "--endpoints=" + address;
     assertEquals(
         "second\n", west.succeeded(west.kelvin("get", "key", "--print-value-only", there)));
+    var runbook = new Backup(directory, west.backup.target(), address);
+    west.failed(
+        runbook.runAs("standby", "promote", "--force", "--yes", "--user=root:west"),
+        "is no standby");
     west.succeeded(west.kelvin("put", "key", "drill", there));
     west.awaitRevision(pair.primary().put("other", "production"));
     assertEquals("second", west.get("key"));

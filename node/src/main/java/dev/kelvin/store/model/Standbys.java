@@ -70,13 +70,14 @@ public final class Standbys {
 
   /** Whether a standby can have taken over from this primary without its knowledge. */
   public static boolean isUnwatched(JournalStateOrBuilder journal, long nowMillis) {
+    return isWithoutAgent(journal, nowMillis) && holdsOfHome(journal).findAny().isPresent();
+  }
+
+  /** Whether no backup agent has been at the home of this primary lately, or ever. */
+  public static boolean isWithoutAgent(JournalStateOrBuilder journal, long nowMillis) {
     return isPrimary(journal)
         && journal.getStandby().hasRecord()
-        && holdsOfHome(journal)
-            .map(HoldRequest::getTimeMillis)
-            .reduce(Math::max)
-            .filter(millis -> nowMillis - millis > WATCHED_MILLIS)
-            .isPresent();
+        && holdsOfHome(journal).allMatch(hold -> nowMillis - hold.getTimeMillis() > WATCHED_MILLIS);
   }
 
   /** Without a home, these are all holds. */
