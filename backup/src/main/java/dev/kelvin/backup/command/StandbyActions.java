@@ -266,13 +266,13 @@ final class StandbyActions {
   }
 
   static int move(Context context) throws IOException {
+    confirm(context.given(), "Move the record?");
     var site = Site.of(context.session().client());
     var cluster = site.standing();
     if (cluster.isPrimary() && cluster.hasHome()) {
       confirmAtHome(context, site, home(cluster));
     }
     var place = context.repository().place();
-    confirm(context.given(), "Move the record?");
     if (!new Takeover(RecordWatch.of(context.repository()), site).move()) {
       return context
           .output()
