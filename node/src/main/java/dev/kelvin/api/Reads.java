@@ -20,6 +20,7 @@ import dev.kelvin.store.model.Outcome;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers requests that only read, from this member's store. The methods must be called on the
@@ -55,12 +56,25 @@ public final class Reads {
                 .start());
   }
 
-  /** Runs an action at a time at which the client may read the keys. */
   private void read(Request<RangeRequest> request, Exchange exchange, Consumer<Exchange> action) {
     var range = request.message();
-    var error = admission.admit(exchange, range.getSerializable());
+    read(request, range.getSerializable(), RequestChecks.range(range), exchange, action);
+  }
+
+  /**
+   * Runs an action at a time at which the client may read the keys.
+   *
+   * @param fault error of the request; null for none
+   */
+  void read(
+      Request<?> request,
+      boolean serializable,
+      @Nullable ApiError fault,
+      Exchange exchange,
+      Consumer<Exchange> action) {
+    var error = admission.admit(exchange, serializable);
     if (error == null) {
-      error = RequestChecks.range(range);
+      error = fault;
     }
     if (error == null) {
       error = Admission.readRefusal(request, exchange);
@@ -68,11 +82,11 @@ public final class Reads {
     var share = request.share();
     if (error != null) {
       exchange.refuse(error);
-    } else if (range.getSerializable()) {
+    } else if (serializable) {
       checkedRead(request, exchange, action);
     } else {
       share.decoded.hold(
-          range,
+          request.message(),
           exchange,
           held -> admission.primaryBarrier(share, held, () -> checkedRead(request, held, action)));
     }
@@ -81,7 +95,7 @@ public final class Reads {
   /**
    * Runs an action if the client may read. Its right is checked again if users change meanwhile.
    */
-  void checkedRead(Request<?> request, Exchange exchange, Consumer<Exchange> action) {
+  private void checkedRead(Request<?> request, Exchange exchange, Consumer<Exchange> action) {
     if (admission.isIncompleteCopy() && !namesRevision(request.message())) {
       exchange.refuse(ApiError.INCOMPLETE_COPY);
       return;

@@ -8,6 +8,7 @@ import dev.kelvin.api.check.RequestMemory;
 import dev.kelvin.api.check.SpaceQuota;
 import dev.kelvin.api.check.WriteCost;
 import dev.kelvin.api.check.WriteLoad;
+import dev.kelvin.api.read.TxnRead;
 import dev.kelvin.api.read.WriteResponseSizes;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.AlarmRequest;
@@ -96,40 +97,33 @@ public final class Writes {
         exchange);
   }
 
-  /**
-   * Carries out a transaction. One that only reads ranges of keys is a linearizable read, so that
-   * writes do not wait for it. All others go through the log, in batches.
-   */
+  /** Carries out a transaction. One without a write is a read, and does not pass the log. */
   public void txn(TxnRequest txn, byte[] payload, Exchange exchange) {
     var request = admission.open(txn, exchange);
-    var write = new Write(CommandKind.TXN, request, payload, SpaceQuota.cost(txn));
     var fault = RequestChecks.txn(txn, limits.maxTxnOps());
     WriteResponseSizes.Answer answer =
         (measure, most) -> WriteResponseSizes.length(measure, txn, most);
-    if (ReadOnlyTxn.onlyScans(txn)) {
-      check(
-          write,
-          fault,
-          exchange,
-          () -> request.share().decoded.hold(txn, exchange, held -> scan(request, answer, held)));
-    } else {
+    if (!ReadOnlyTxn.isRead(txn)) {
+      var write = new Write(CommandKind.TXN, request, payload, SpaceQuota.cost(txn));
       propose(write, fault, answer, exchange);
+      return;
     }
+    reads.read(
+        request,
+        ReadOnlyTxn.isSerializable(txn),
+        fault == null ? WriteCost.of(payload).refusal(limits) : fault,
+        exchange,
+        checked ->
+            TxnRead.start(
+                request.share().ranges,
+                txn,
+                checked,
+                () -> reserve(request, answer, checked, measured -> scan(request, measured))));
   }
 
-  private void scan(
-      Request<TxnRequest> request, WriteResponseSizes.Answer answer, Exchange exchange) {
-    var share = request.share();
-    Consumer<Exchange> read =
-        checked ->
-            share.store.inPool(
-                Effort.LONG, checked, reader -> checked.charge(reader.txn(request.message())));
-    admission.primaryBarrier(
-        share,
-        exchange,
-        () ->
-            reserve(
-                request, answer, exchange, measured -> reads.checkedRead(request, measured, read)));
+  private static void scan(Request<TxnRequest> request, Exchange exchange) {
+    var store = request.share().store;
+    store.inPool(Effort.LONG, exchange, reader -> exchange.charge(reader.txn(request.message())));
   }
 
   /**

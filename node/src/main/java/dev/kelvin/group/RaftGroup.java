@@ -241,6 +241,7 @@ public final class RaftGroup implements AutoCloseable {
             roomBytes -> {
               spaceCompactor.measured(roomBytes);
               defragmentation.look(roomBytes, replica.space().isTight());
+              store.allowGrowth(isHalfEmpty(store.sizeInUse(), roomBytes, storage.quotaBytes()));
             },
             () -> {
               replica.trySpaceAgain();
@@ -338,6 +339,10 @@ public final class RaftGroup implements AutoCloseable {
       store.close();
       throw e;
     }
+  }
+
+  private static boolean isHalfEmpty(long usedBytes, long freeBytes, long quotaBytes) {
+    return usedBytes < freeBytes && (quotaBytes == 0 || usedBytes < quotaBytes / 2);
   }
 
   /** Returns the size that the store can reach until only the reserve is left on the disk. */

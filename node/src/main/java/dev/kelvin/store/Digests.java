@@ -1,18 +1,15 @@
 package dev.kelvin.store;
 
 import com.google.common.primitives.Longs;
-import com.google.protobuf.ByteString;
 import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.proto.history.StateDigest;
 import dev.kelvin.store.model.RangeCursor;
-import dev.kelvin.store.model.Version;
 import dev.kelvin.store.rocks.AuthRow;
 import dev.kelvin.store.rocks.ProvenanceRow;
 import dev.kelvin.store.rocks.RowFormat;
 import dev.kelvin.store.scan.DatabaseSource;
 import dev.kelvin.store.scan.LeaseRows;
 import dev.kelvin.store.scan.RowIterator;
-import java.util.ArrayList;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.NullMarked;
 
@@ -22,9 +19,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class Digests {
-  private static final int BATCH_KEYS = 256;
-  private static final int BATCH_BYTES = 1 << 20;
-
   private final DatabaseSource source;
 
   private Digests(DatabaseSource source) {
@@ -64,27 +58,9 @@ final class Digests {
 
   private StateDigest.Part keys(long revision) {
     var hash = new LogicalHash();
-    long count = 0;
-    try (var scan =
-        revision == source.revision()
-            ? source.once(ByteString.EMPTY, null)
-            : source.scan(ByteString.EMPTY, null, revision)) {
-      for (boolean more = scan.next(); more; ) {
-        var keys = new ArrayList<ByteString>();
-        var versions = new ArrayList<Version>();
-        long bytes = 0;
-        for (; more && keys.size() < BATCH_KEYS && bytes < BATCH_BYTES; more = scan.next()) {
-          keys.add(scan.key());
-          versions.add(scan.version());
-          bytes += scan.key().size() + source.valueSize(scan.version());
-        }
-        var values = source.withValues(versions);
-        for (int i = 0; i < keys.size(); i++, count++) {
-          hash.add(keys.get(i).toByteArray(), values.get(i));
-        }
-        endIfRetired();
-      }
-    }
+    long count =
+        LiveVersions.visit(
+            source, revision, (key, version) -> hash.add(key.toByteArray(), version));
     return part(count, hash);
   }
 

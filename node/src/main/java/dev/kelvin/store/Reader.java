@@ -21,6 +21,7 @@ import dev.kelvin.store.model.LeaseKeys;
 import dev.kelvin.store.model.Outcome;
 import dev.kelvin.store.model.Past;
 import dev.kelvin.store.model.RangeCursor;
+import dev.kelvin.store.model.ReadBudget;
 import dev.kelvin.store.snapshot.SnapshotExport;
 import dev.kelvin.store.tenant.Tenants;
 import java.util.List;
@@ -32,7 +33,7 @@ import java.util.function.Function;
 public interface Reader {
 
   /**
-   * Looks the current version of one key up in memory. The call is safe on an event loop.
+   * Looks one key or a short range up in memory. The call is safe on an event loop.
    *
    * @return {@link Outcome.Done} with a RangeResponse; null if the request needs a {@link #cursor}
    */
@@ -48,13 +49,16 @@ public interface Reader {
   RangeCursor cursor(RangeRequest request, long pageBytes);
 
   /**
-   * Executes a transaction that has no operations but ranges. The response shows the state at one
-   * revision. This can take long.
+   * Executes a transaction without a write. The response shows the state at one revision. This can
+   * take long.
    *
    * @return {@link Outcome.Done} with a TxnResponse, {@link Outcome.Unread} for a long one, or
    *     {@link Outcome.Failed}
    */
   Outcome txn(TxnRequest request);
+
+  /** As {@link #txn(TxnRequest)}, but returns null if that takes more than a budget. */
+  Outcome txn(TxnRequest request, ReadBudget budget);
 
   /**
    * Returns the length of the keys and values in the response to a range request, in bytes, at this

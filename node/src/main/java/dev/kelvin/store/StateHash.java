@@ -1,6 +1,7 @@
 package dev.kelvin.store;
 
 import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
 import dev.kelvin.proto.etcdserverpb.HashKVResponse;
 import dev.kelvin.proto.etcdserverpb.HashResponse;
 import dev.kelvin.store.apply.Alarms;
@@ -16,6 +17,7 @@ import dev.kelvin.store.rocks.Meta;
 import dev.kelvin.store.rocks.RowFormat;
 import dev.kelvin.store.scan.DatabaseSource;
 import dev.kelvin.store.scan.LeaseRows;
+import dev.kelvin.store.scan.NewestVersions;
 import dev.kelvin.store.scan.RowIterator;
 import java.util.Arrays;
 
@@ -94,23 +96,34 @@ final class StateHash {
 
   /** Adds the versions that can be read at the revisions from the first on. */
   private void versions(long first, long revision, LogicalHash hash) {
+    if (first >= revision) {
+      LiveVersions.visit(
+          source, revision, (key, version) -> hash.add(RowFormat.historyPrefix(key), version));
+      return;
+    }
     byte[] current = null;
+    Version newest = null;
     Version alive = null;
-    try (var rows = new RowIterator(source, RowFormat.after(RowFormat.HISTORY), false)) {
+    try (var rows = new RowIterator(source, RowFormat.after(RowFormat.HISTORY), false);
+        var newestVersions = new NewestVersions(source, ByteString.EMPTY, null, false)) {
       var iterator = rows.iterator;
       iterator.seek(new byte[] {RowFormat.HISTORY});
       for (; iterator.isValid(); iterator.next()) {
         if (source.retired()) {
           throw new RangeCursor.GoneException();
         }
-        var row = iterator.key();
+        var row = rows.rowKey();
         var prefix = RowFormat.historyKeyPrefix(row);
         if (!Arrays.equals(prefix, current)) {
           add(hash, current, alive);
           current = prefix;
+          newest = newestVersions.of(RowFormat.historyKey(row));
           alive = null;
         }
-        var version = RowFormat.historyVersion(row, iterator.value());
+        var version = RowFormat.historyVersion(row, rows.rowValue());
+        if (newest != null && newest.mod() == version.mod() && newest.sub() == version.sub()) {
+          version = newest;
+        }
         if (version.mod() <= first) {
           alive = version;
         } else {

@@ -37,6 +37,7 @@ import dev.kelvin.store.model.Outcome;
 import dev.kelvin.store.model.Past;
 import dev.kelvin.store.model.Position;
 import dev.kelvin.store.model.RangeCursor;
+import dev.kelvin.store.model.ReadBudget;
 import dev.kelvin.store.model.StateMachine;
 import dev.kelvin.store.model.StoreMeter;
 import dev.kelvin.store.read.DatabaseCursor;
@@ -82,6 +83,7 @@ public final class Store implements StateMachine, Reader {
   private volatile OpenStore live;
   private volatile boolean closed;
   private volatile boolean holding = true;
+  private volatile boolean mayGrow;
   private volatile StoreException failure;
   private final RemovalWaiters removals = new RemovalWaiters();
   private volatile ChangeListener changeListener = ChangeListener.NOBODY;
@@ -201,6 +203,15 @@ public final class Store implements StateMachine, Reader {
   }
 
   @Override
+  public Outcome txn(TxnRequest request, ReadBudget budget) {
+    return use(
+        state ->
+            state.briefly(
+                budget,
+                source -> ReadOnlyTxn.whole(source, request, budget.responseBytes(), meter)));
+  }
+
+  @Override
   public RangeCursor cursor(RangeRequest request, long pageBytes) {
     return use(state -> cursor(state, request, pageBytes));
   }
@@ -302,6 +313,11 @@ public final class Store implements StateMachine, Reader {
   /** Sets whether this member keeps compacted events for backups. */
   public void holdHistory(boolean hold) {
     holding = hold;
+  }
+
+  /** Sets whether housekeeping may take more space, to make reads faster. At first it may not. */
+  public void allowGrowth(boolean allowed) {
+    mayGrow = allowed;
   }
 
   /** Sets the listener for changes. Call this before anything is applied. */
@@ -429,12 +445,12 @@ public final class Store implements StateMachine, Reader {
 
   @Override
   public boolean hasHousekeeping() {
-    return live.hasHousekeeping(holding);
+    return live.hasHousekeeping(holding, mayGrow);
   }
 
   @Override
   public boolean housekeep() {
-    boolean worked = use(state -> state.housekeep(holding));
+    boolean worked = use(state -> state.housekeep(holding, mayGrow));
     removals.removed(live.finishedCompaction(holding));
     return worked;
   }

@@ -44,6 +44,7 @@ import dev.kelvin.store.model.LeaseKeys;
 import dev.kelvin.store.model.Outcome;
 import dev.kelvin.store.model.Past;
 import dev.kelvin.store.model.RangeCursor;
+import dev.kelvin.store.model.ReadBudget;
 import dev.kelvin.store.model.RevisionSkips;
 import dev.kelvin.store.snapshot.SnapshotExport;
 import dev.kelvin.store.tenant.Tenants;
@@ -194,6 +195,11 @@ public final class FakeStore implements Reader {
   public Outcome txn(TxnRequest request) {
     reading.run();
     return new Outcome.Done(TxnResponse.newBuilder().setHeader(at(revision.get())).build());
+  }
+
+  @Override
+  public Outcome txn(TxnRequest request, ReadBudget budget) {
+    return null;
   }
 
   @Override

@@ -17,6 +17,8 @@ import dev.kelvin.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kelvin.proto.etcdserverpb.MemberUpdateRequest;
 import dev.kelvin.proto.etcdserverpb.MoveLeaderRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
+import dev.kelvin.proto.mvccpb.KeyValue;
+import dev.kelvin.store.rocks.RowFormat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -26,7 +28,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
@@ -118,6 +122,41 @@ class RollingUpgrade {
       }
       for (var node : nodes) {
         assertEquals(lease, node.kv().range(Kv.range(LEASED)).getKvs(0).getLease());
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void eachReleaseReadsTheSmallAndLargeValuesOfTheOther(String release) throws Exception {
+    var released = launcher(release);
+    var random = new Random(1);
+    var written = new TreeMap<String, ByteString>();
+    var all = Kv.range("k").toBuilder().setRangeEnd(ByteString.copyFromUtf8("l")).build();
+    try (var cluster = LocalCluster.start(released, dir)) {
+      var node = cluster.nodes.getFirst();
+      for (var next : List.of(NodeProcess.KELVIN, released, NodeProcess.KELVIN)) {
+        for (int i = 0; i < 300; i++) {
+          var key = "k" + random.nextInt(400);
+          var value = new byte[RowFormat.INLINE_BYTES * random.nextInt(2) + random.nextInt(3)];
+          random.nextBytes(value);
+          written.put(key, ByteString.copyFrom(value));
+          node.kv()
+              .put(
+                  PutRequest.newBuilder()
+                      .setKey(ByteString.copyFromUtf8(key))
+                      .setValue(written.get(key))
+                      .build());
+        }
+        node.stop();
+        node.runs(next).start().awaitReady();
+        // The first read starts the conversion.
+        for (int i = 0; i < 2; i++) {
+          assertEquals(
+              List.copyOf(written.values()),
+              node.kv().range(all).getKvsList().stream().map(KeyValue::getValue).toList());
+          cluster.awaitEqualHashes();
+        }
       }
     }
   }

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
+import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.store.model.Effort;
 import dev.kelvin.store.model.Outcome;
 import dev.kelvin.store.model.RangeCursor;
+import dev.kelvin.store.model.ReadBudget;
 
 /** Reads ranges to their ends, as the servers do. */
 public final class Cursors {
@@ -15,6 +17,12 @@ public final class Cursors {
   public static Outcome range(Reader reader, RangeRequest request) {
     var found = reader.lookup(request);
     return found != null ? found : page(reader, request, 0);
+  }
+
+  public static Outcome txn(Reader reader, TxnRequest request) {
+    var found = reader.txn(request, ReadBudget.EVENT_LOOP);
+    var outcome = found != null ? found : reader.txn(request);
+    return outcome instanceof Outcome.Unread unread ? unread.read() : outcome;
   }
 
   public static Outcome page(Reader reader, RangeRequest request, long pageBytes) {

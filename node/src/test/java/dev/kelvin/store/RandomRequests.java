@@ -17,7 +17,7 @@ import java.util.Random;
 import java.util.function.Supplier;
 
 /** Requests on few, nasty keys: prefixes of one another, zero bytes, high bytes. */
-public final class RandomRequests {
+public class RandomRequests {
   private static final byte[][] KEYS = {
     {'a'},
     {'a', 0},
@@ -52,6 +52,10 @@ public final class RandomRequests {
     return ByteString.copyFrom(KEYS[random.nextInt(KEYS.length)]);
   }
 
+  ByteString value() {
+    return ByteString.copyFromUtf8("v" + random.nextInt(5));
+  }
+
   public ByteString end() {
     return switch (random.nextInt(4)) {
       case 0, 1 -> ByteString.EMPTY;
@@ -76,7 +80,7 @@ public final class RandomRequests {
   private PutRequest put() {
     return PutRequest.newBuilder()
         .setKey(key())
-        .setValue(ByteString.copyFromUtf8("v" + random.nextInt(5)))
+        .setValue(value())
         .setPrevKv(random.nextBoolean())
         .setIgnoreValue(random.nextInt(8) == 0)
         .setIgnoreLease(random.nextInt(8) == 0)
@@ -133,7 +137,12 @@ public final class RandomRequests {
   }
 
   TxnRequest readOnlyTxn(long revision) {
-    return txn(revision, () -> RequestOp.newBuilder().setRequestRange(range(revision)));
+    return txn(
+        revision,
+        () ->
+            random.nextInt(8) == 0
+                ? RequestOp.newBuilder().setRequestTxn(readOnlyTxn(revision))
+                : RequestOp.newBuilder().setRequestRange(range(revision)));
   }
 
   TxnRequest txn(long revision, int depth) {
@@ -180,10 +189,7 @@ public final class RandomRequests {
           compare
               .setTarget(Compare.CompareTarget.MOD)
               .setModRevision(random.nextInt(3) == 0 ? 0 : revision - random.nextInt(9));
-      case 3 ->
-          compare
-              .setTarget(Compare.CompareTarget.VALUE)
-              .setValue(ByteString.copyFromUtf8("v" + random.nextInt(5)));
+      case 3 -> compare.setTarget(Compare.CompareTarget.VALUE).setValue(value());
       default ->
           compare
               .setTarget(Compare.CompareTarget.LEASE)

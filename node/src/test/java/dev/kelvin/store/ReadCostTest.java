@@ -7,11 +7,15 @@ import static dev.kelvin.store.Feed.grant;
 import static dev.kelvin.store.Feed.put;
 import static dev.kelvin.store.Feed.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.sim.SimStoreDirectory;
+import dev.kelvin.store.model.ReadBudget;
+import dev.kelvin.store.rocks.RowFormat;
 import dev.kelvin.store.rocks.StoreConfig;
 import java.nio.file.Path;
 import java.util.List;
@@ -86,6 +90,60 @@ class ReadCostTest {
   private long read(RangeRequest request, long revision) {
     counts.reset();
     return feed.read(request.toBuilder().setRevision(revision).build()).getCount();
+  }
+
+  @Test
+  void aRangeOfSmallValuesReadsNoEvent() {
+    fill("k", 2000, "v".repeat(RowFormat.INLINE_BYTES));
+    long revision = store.revision();
+    fill("x", 1000, "v");
+    for (long at : new long[] {0, revision}) {
+      assertEquals(111, read(range("k2", "k3"), at));
+      assertTrue(counts.getFromMemtableCount() <= 1, "only the row of the state");
+    }
+    counts.reset();
+    store.historyHash(0);
+    store.keysHash(0);
+    assertEquals(2, counts.getFromMemtableCount());
+  }
+
+  /** An event loop makes these calls. */
+  @Test
+  void aLookupGivesUpAtWhateverTakesLong() {
+    fill("a", 100, "v");
+    long revision = store.revision();
+    fill("many", 1000, "v");
+    fill("large", 3, "v".repeat(100_000));
+    fill("long".repeat(20_000), 10, "v");
+    fill("queue", 1000, "v");
+    for (int i = 0; i < 1000; i++) {
+      feed.run(delete("queue" + i, ""));
+    }
+    assertNotNull(store.lookup(range("a", "b")));
+    for (var costly :
+        List.of(
+            range("many", "manz").toBuilder().setCountOnly(true),
+            range("large", "largf").toBuilder(),
+            range("long", "lonh").toBuilder().setCountOnly(true),
+            range("queue", "queuf").toBuilder(),
+            range("a", "b").toBuilder().setRevision(revision))) {
+      counts.reset();
+      assertNull(store.lookup(costly.build()), costly::toString);
+      var txn = TxnRequest.newBuilder();
+      txn.addSuccessBuilder().setRequestRange(costly);
+      assertNull(store.txn(txn.build(), ReadBudget.EVENT_LOOP), costly::toString);
+      long rows = counts.getInternalKeySkippedCount() + counts.getInternalDeleteSkippedCount();
+      assertTrue(rows < 600, rows + " rows");
+    }
+  }
+
+  @Test
+  void aLookupDoesNotReadTheDisk() {
+    fill("a", 100, "v");
+    store.flush();
+    assertNull(store.lookup(range("a", "b")));
+    assertEquals(100, read(range("a", "b"), 0));
+    assertNotNull(store.lookup(range("a", "b")));
   }
 
   @Test

@@ -91,7 +91,7 @@ class StoreModelTest {
     }
   }
 
-  private static void partsAddUp(Model model, Store store, RangeRequest asked, long maxBytes) {
+  static void partsAddUp(Model model, Store store, RangeRequest asked, long maxBytes) {
     var whole =
         asked.toBuilder()
             .clearSortOrder()

@@ -15,6 +15,7 @@ import dev.kelvin.store.model.LeaseListener;
 import dev.kelvin.store.model.NoSpaceException;
 import dev.kelvin.store.model.Outcome;
 import dev.kelvin.store.model.Position;
+import dev.kelvin.store.model.ReadBudget;
 import dev.kelvin.store.model.StateMachine;
 import dev.kelvin.store.model.StoreMeter;
 import dev.kelvin.store.model.Version;
@@ -27,16 +28,19 @@ import dev.kelvin.store.rocks.RowBatch;
 import dev.kelvin.store.rocks.RowFormat;
 import dev.kelvin.store.rocks.StoreConfig;
 import dev.kelvin.store.rocks.StoreException;
+import dev.kelvin.store.scan.BriefSource;
 import dev.kelvin.store.scan.CachedDatabase;
 import dev.kelvin.store.scan.DatabaseSource;
 import dev.kelvin.store.scan.LeaseRows;
 import dev.kelvin.store.scan.RangeCount;
+import dev.kelvin.store.scan.Source;
 import dev.kelvin.store.scan.VersionCache;
 import dev.kelvin.store.tenant.Account;
 import dev.kelvin.store.tenant.Tenants;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
@@ -255,8 +259,17 @@ public final class OpenStore {
 
   /** As {@link dev.kelvin.store.Reader#lookup}. */
   public Outcome lookup(RangeRequest request) {
-    if (!Ranges.single(request.getRangeEnd()) || request.getRevision() > 0) {
+    if (request.getRevision() > 0) {
       return null;
+    }
+    if (!Ranges.single(request.getRangeEnd())) {
+      var budget = ReadBudget.EVENT_LOOP;
+      return briefly(
+          budget,
+          state -> {
+            var found = Ranges.answer(state, request, state.revision(), budget.responseBytes());
+            return found == null ? null : new Outcome.Done(found);
+          });
     }
     for (int i = 0; i < TRIES; i++) {
       long before = sequence;
@@ -274,6 +287,14 @@ public final class OpenStore {
       }
     }
     return null;
+  }
+
+  /** As {@link BriefSource#read}. */
+  public Outcome briefly(ReadBudget budget, Function<Source, Outcome> work) {
+    long before = sequence;
+    var now = meta;
+    return BriefSource.read(
+        database, () -> (before & 1) == 0 && sequence == before ? now : null, budget, work);
   }
 
   /** As {@link dev.kelvin.store.Reader#lengthInMemory}. */
@@ -301,14 +322,12 @@ public final class OpenStore {
     Version found;
     try {
       var row = database.db().get(memory, RowFormat.now(key));
-      if (row == null) {
-        found = Version.tombstone(0, 0);
-      } else {
-        var bare = RowFormat.nowVersion(row);
-        if (!withValue && bare.valueBytes() >= 0) {
-          return bare;
+      found = row == null ? Version.tombstone(0, 0) : database.inlineValues().read(row);
+      if (found.value() == null) {
+        if (!withValue && found.valueBytes() >= 0) {
+          return found;
         }
-        var eventKey = RowFormat.event(bare.mod(), bare.sub());
+        var eventKey = RowFormat.event(found.mod(), found.sub());
         var event = database.db().get(database.events(), memory, eventKey);
         if (event == null) {
           // A batch was written between the two reads, and housekeeping then removed the event.
@@ -376,13 +395,16 @@ public final class OpenStore {
     return done < removable(now, holding) ? done : Math.max(done, now.compact());
   }
 
-  public boolean hasHousekeeping(boolean holding) {
-    return housekeeping.done() < removable(meta, holding) || countsDue() || database.flushDue();
+  public boolean hasHousekeeping(boolean holding, boolean mayGrow) {
+    return housekeeping.done() < removable(meta, holding)
+        || countsDue()
+        || database.flushDue()
+        || (mayGrow && database.inlineValues().due());
   }
 
-  public boolean housekeep(boolean holding) {
+  public boolean housekeep(boolean holding, boolean mayGrow) {
     if (!tidying.tryLock()) {
-      return hasHousekeeping(holding);
+      return hasHousekeeping(holding, mayGrow);
     }
     try {
       if (database.flushDue()) {
@@ -390,10 +412,13 @@ public final class OpenStore {
       }
       countKeys();
       long compact = removable(meta, holding);
-      if (housekeeping.done() >= compact) {
+      if (housekeeping.done() < compact) {
+        housekeeping.piece(compact);
+      } else if (mayGrow && database.inlineValues().due()) {
+        database.inlineValues().piece();
+      } else {
         return false;
       }
-      housekeeping.piece(compact);
       return true;
     } finally {
       tidying.unlock();

@@ -1,12 +1,15 @@
 package dev.kelvin.store.rocks;
 
+import com.google.protobuf.ByteString;
 import dev.kelvin.memory.ThreadCounts;
 import dev.kelvin.store.model.NoSpaceException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -75,6 +78,7 @@ public class Database {
   private final FlushGate flushes = new FlushGate();
   private final RocksDB db;
 
+  private final ReentrantLock writing = new ReentrantLock();
   private final AtomicLong uses = new AtomicLong();
   private final CountDownLatch unused = new CountDownLatch(1);
 
@@ -263,12 +267,49 @@ public class Database {
    *     recovered from this yet. Nothing is written then.
    */
   public void write(RowBatch rows) {
+    writing.lock();
     try {
       rows.writeTo(db, noWal);
       kept.count(rows);
       longKeys.count(rows);
     } catch (RocksDBException e) {
       throw failure(e);
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /** A new value for a row that another thread can write, too. */
+  public record Replacement(ByteString row, ByteString expected, ByteString value) {}
+
+  /**
+   * Writes the rows that still have their expected values. Other writes wait meanwhile, so a row
+   * that is not in memory is left as it is.
+   */
+  public void replace(List<Replacement> replacements) {
+    var rows = new RowBatch(events());
+    writing.lock();
+    try (var memory = new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER)) {
+      for (var each : replacements) {
+        var row = each.row().toByteArray();
+        if (Arrays.equals(inMemory(memory, row), each.expected().toByteArray())) {
+          rows.put(row, each.value().toByteArray());
+        }
+      }
+      write(rows);
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  private byte[] inMemory(ReadOptions memory, byte[] row) {
+    try {
+      return db.get(memory, row);
+    } catch (RocksDBException e) {
+      if (isIncomplete(e)) {
+        return null;
+      }
+      throw new StoreException(e);
     }
   }
 

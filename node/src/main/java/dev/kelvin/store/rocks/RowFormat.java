@@ -45,10 +45,13 @@ public final class RowFormat {
   public static final int EVENT_HEADER = 1 + 8 + 8 + 8 + 8 + 4 + 4;
 
   /**
-   * Length of the row of a newest version. Earlier releases write it without the length of the
-   * value at its end, and ignore that field.
+   * Length of the row of a newest version before its value. Earlier releases write it without the
+   * value, 0.1.0 also without its length. They ignore what they do not know.
    */
   private static final int NOW_LENGTH = 40;
+
+  /** Up to this length, a value is in the row of the newest version, too. */
+  public static final int INLINE_BYTES = 1 << 10;
 
   /** Up to 0.3.0, a row of the history ended before the length of the value. */
   private static final int HISTORY_LENGTH = 29;
@@ -156,7 +159,9 @@ public final class RowFormat {
   }
 
   public static byte[] nowValue(Version version) {
-    var row = new byte[NOW_LENGTH];
+    var inline = version.valueBytes() <= INLINE_BYTES ? version.value() : ByteString.EMPTY;
+    var row = new byte[NOW_LENGTH + inline.size()];
+    inline.copyTo(row, NOW_LENGTH);
     LONG.set(row, 0, version.mod());
     INT.set(row, 8, version.sub());
     LONG.set(row, 12, version.create());
@@ -167,14 +172,17 @@ public final class RowFormat {
   }
 
   public static Version nowVersion(byte[] row) {
+    int valueBytes = row.length < NOW_LENGTH ? -1 : (int) INT.get(row, 36);
     return new Version(
         (long) LONG.get(row, 0),
         (int) INT.get(row, 8),
         (long) LONG.get(row, 12),
         (long) LONG.get(row, 20),
         (long) LONG.get(row, 28),
-        null,
-        row.length < NOW_LENGTH ? -1 : (int) INT.get(row, 36));
+        row.length == NOW_LENGTH + valueBytes
+            ? UnsafeByteOperations.unsafeWrap(row, NOW_LENGTH, valueBytes)
+            : null,
+        valueBytes);
   }
 
   /**

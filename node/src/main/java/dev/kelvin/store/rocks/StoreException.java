@@ -55,6 +55,11 @@ public final class StoreException extends RuntimeException {
     super(text(cause), cause);
   }
 
+  /** Whether a read has only ended at a limit that its options set. */
+  public boolean isIncomplete() {
+    return Database.isIncomplete((RocksDBException) getCause());
+  }
+
   /** Whether a file is damaged. */
   public boolean isDamage() {
     return isDamage((RocksDBException) getCause());

@@ -18,6 +18,7 @@ public final class CachedDatabase extends Database {
   private final VersionCache versions;
   private final ListHistory past;
   private final MemoryPlan memory;
+  private final InlineValues inlineValues = new InlineValues(this);
 
   /** Each holds a RocksDB snapshot until it is closed, also while it does not use the database. */
   private final Set<Pin> cursors = ConcurrentHashMap.newKeySet();
@@ -43,6 +44,10 @@ public final class CachedDatabase extends Database {
 
   public VersionCache versions() {
     return versions;
+  }
+
+  public InlineValues inlineValues() {
+    return inlineValues;
   }
 
   ListHistory past() {

@@ -13,11 +13,13 @@ import dev.kelvin.store.rocks.Meta;
 import dev.kelvin.store.rocks.RowFormat;
 import dev.kelvin.store.rocks.StoreException;
 import dev.kelvin.store.rocks.TenantRows;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
+import java.util.function.Supplier;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Slice;
@@ -36,6 +38,7 @@ public final class DatabaseSource implements Source, AutoCloseable {
   private final ReadOptions options;
   private final EventLookup events;
   private final Meta meta;
+  private final boolean memoryOnly;
 
   /** Null if keys can be counted only by a scan. */
   private final RangeCount counts;
@@ -47,7 +50,17 @@ public final class DatabaseSource implements Source, AutoCloseable {
 
   private DatabaseSource(
       CachedDatabase database, KeyCounts.View counts, Snapshot snapshot, Meta meta) {
+    this(database, counts, snapshot, meta, false);
+  }
+
+  private DatabaseSource(
+      CachedDatabase database,
+      KeyCounts.View counts,
+      Snapshot snapshot,
+      Meta meta,
+      boolean memoryOnly) {
     this.database = database;
+    this.memoryOnly = memoryOnly;
     this.counts = counts == null ? null : new RangeCount(this, counts);
     db = database.db();
     this.snapshot = snapshot;
@@ -56,7 +69,25 @@ public final class DatabaseSource implements Source, AutoCloseable {
       options.setSnapshot(snapshot);
     }
     events = new EventLookup(database, options, snapshot != null);
-    this.meta = meta == null ? Meta.decode(get(Meta.ROW)) : meta;
+    try {
+      if (memoryOnly) {
+        // The last iterator of a replaced file would otherwise delete it.
+        options.setReadTier(ReadTier.BLOCK_CACHE_TIER).setBackgroundPurgeOnIteratorCleanup(true);
+      }
+      this.meta = meta == null ? Meta.decode(get(Meta.ROW)) : meta;
+    } catch (RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  /**
+   * As {@link #snapshot(CachedDatabase)}, for a {@link BriefSource}.
+   *
+   * @param known is asked after the snapshot was taken; returns its state row, or null to read it
+   */
+  static DatabaseSource brief(CachedDatabase database, Supplier<Meta> known, boolean memoryOnly) {
+    return new DatabaseSource(database, null, database.db().getSnapshot(), known.get(), memoryOnly);
   }
 
   /** The current state. Later writes do not change it. */
@@ -121,7 +152,7 @@ public final class DatabaseSource implements Source, AutoCloseable {
   public Version at(ByteString key, long revision) {
     if (indexed(revision)) {
       var row = get(RowFormat.now(key));
-      return row == null ? null : RowFormat.nowVersion(row);
+      return row == null ? null : inlineValues().read(row);
     }
     var prefix = RowFormat.historyPrefix(key);
     // Without the bound, RocksDB would step back over all removed rows before a missing key.
@@ -151,7 +182,7 @@ public final class DatabaseSource implements Source, AutoCloseable {
     return now(from, end, true);
   }
 
-  private Scan now(ByteString from, ByteString end, boolean cached) {
+  Scan now(ByteString from, ByteString end, boolean cached) {
     return new NowScan(
         this,
         RowFormat.now(from),
@@ -175,6 +206,15 @@ public final class DatabaseSource implements Source, AutoCloseable {
   /** Returns the rows of all tenants, sorted by name. */
   public List<TenantRow> tenants() {
     return TenantRows.read(db, options);
+  }
+
+  InlineValues inlineValues() {
+    return database.inlineValues();
+  }
+
+  /** Whether a read fails rather than wait for the disk, or pass very many deleted rows. */
+  boolean memoryOnly() {
+    return memoryOnly;
   }
 
   KeyGaps gaps() {
@@ -260,10 +300,13 @@ public final class DatabaseSource implements Source, AutoCloseable {
 
   @Override
   public List<Version> withValues(List<Version> versions) {
-    var rows = events.rows(versions);
-    return IntStream.range(0, rows.size())
-        .mapToObj(i -> versions.get(i).with(RowFormat.eventPayload(rows.get(i))))
-        .toList();
+    var rows = events.rows(versions.stream().filter(v -> v.value() == null).toList()).iterator();
+    var whole = new ArrayList<Version>(versions.size());
+    for (var version : versions) {
+      whole.add(
+          version.value() == null ? version.with(RowFormat.eventPayload(rows.next())) : version);
+    }
+    return whole;
   }
 
   /** A version never changes, so it does not matter that the cache shows a later state. */

@@ -35,16 +35,18 @@ class GapScan extends RowIterator {
     } else {
       iterator.next();
     }
-    if (!iterator.isValid() && gaveUp()) {
+    boolean valid = iterator.isValid();
+    if (!valid && !source.memoryOnly() && gaveUp()) {
       var found = search(position());
       gaps.learn(position(), found, source.revision());
       seek(found);
+      valid = iterator.isValid();
     }
-    if (!iterator.isValid()) {
+    if (!valid) {
       check(iterator);
       return false;
     }
-    row = iterator.key();
+    row = rowKey();
     return true;
   }
 

@@ -20,6 +20,7 @@ final class HistoryScan extends RowIterator implements Source.Scan {
   private static final int FEW = 8;
 
   private final DatabaseSource source;
+  private final NewestVersions newest;
   private final long revision;
 
   /** Whether keys that do not exist at the revision are returned, too. */
@@ -28,7 +29,7 @@ final class HistoryScan extends RowIterator implements Source.Scan {
   /** The row that the iterator has reached; null at the end. */
   private byte[] row;
 
-  private byte[] found;
+  private ByteString key;
   private Version version;
 
   private boolean incomplete;
@@ -38,6 +39,7 @@ final class HistoryScan extends RowIterator implements Source.Scan {
    */
   HistoryScan(
       DatabaseSource source,
+      NewestVersions newest,
       byte[] from,
       byte[] end,
       long revision,
@@ -45,6 +47,7 @@ final class HistoryScan extends RowIterator implements Source.Scan {
       long mostSkipped) {
     super(source, end, true, mostSkipped);
     this.source = source;
+    this.newest = newest;
     this.revision = revision;
     this.all = all;
     iterator.seek(from);
@@ -71,7 +74,7 @@ final class HistoryScan extends RowIterator implements Source.Scan {
   }
 
   private void advance() {
-    row = iterator.isValid() ? iterator.key() : null;
+    row = iterator.isValid() ? rowKey() : null;
     incomplete = row == null && gaveUp();
   }
 
@@ -87,17 +90,21 @@ final class HistoryScan extends RowIterator implements Source.Scan {
       if (source.retired()) {
         throw new RangeCursor.GoneException();
       }
-      found = row;
+      var found = row;
+      key = RowFormat.historyKey(found);
+      var current = newest.of(key);
+      boolean unchanged = current != null && current.mod() <= revision;
+      version = unchanged ? current : null;
       for (int i = 0; row != null && RowFormat.sameKey(row, found); i++) {
         if (i == FEW) {
           var prefix = RowFormat.historyKeyPrefix(found);
-          if (RowFormat.historyMod(row) <= revision) {
+          if (!unchanged && RowFormat.historyMod(row) <= revision) {
             version = newest(iterator, prefix, revision);
           }
           iterator.seek(RowFormat.history(prefix, Long.MAX_VALUE, Integer.MAX_VALUE));
         } else {
-          if (RowFormat.historyMod(row) <= revision) {
-            var known = RowFormat.historyVersion(row, iterator.value());
+          if (!unchanged && RowFormat.historyMod(row) <= revision) {
+            var known = RowFormat.historyVersion(row, rowValue());
             version = known.deleted() ? null : known;
           }
           iterator.next();
@@ -121,7 +128,7 @@ final class HistoryScan extends RowIterator implements Source.Scan {
 
   @Override
   public ByteString key() {
-    return RowFormat.historyKey(found);
+    return key;
   }
 
   @Override

@@ -6,8 +6,11 @@ import dev.kelvin.store.rocks.RowFormat;
 
 /** Scans the rows of the newest versions. */
 final class NowScan extends GapScan implements Source.Scan {
+  private final InlineValues values;
+
   NowScan(DatabaseSource source, byte[] from, byte[] end, boolean cached) {
     super(source, from, end, cached);
+    values = source.inlineValues();
   }
 
   @Override
@@ -17,6 +20,6 @@ final class NowScan extends GapScan implements Source.Scan {
 
   @Override
   public Version version() {
-    return RowFormat.nowVersion(iterator.value());
+    return values.read(rowValue());
   }
 }

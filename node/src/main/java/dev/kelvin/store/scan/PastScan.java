@@ -23,6 +23,9 @@ final class PastScan implements Source.Scan {
   private final boolean all;
   private Source.Scan rows;
 
+  /** Belongs to the scan of the history. */
+  private NewestVersions newest;
+
   /** Null before the first. */
   private ByteString key;
 
@@ -49,8 +52,13 @@ final class PastScan implements Source.Scan {
   }
 
   private HistoryScan history(long mostSkipped) {
+    if (newest != null) {
+      newest.close();
+    }
+    newest = new NewestVersions(source, position(), end, true);
     return new HistoryScan(
         source,
+        newest,
         bare(RowFormat.historyPrefix(position())),
         end == null ? RowFormat.after(RowFormat.HISTORY) : bare(RowFormat.historyPrefix(end)),
         revision,
@@ -129,6 +137,7 @@ final class PastScan implements Source.Scan {
 
   @Override
   public void close() {
+    newest.close();
     rows.close();
   }
 }

@@ -1,7 +1,9 @@
 package dev.kelvin.store.scan;
 
 import dev.kelvin.store.rocks.Database;
+import dev.kelvin.store.rocks.RowFormat;
 import dev.kelvin.store.rocks.StoreException;
+import java.util.Arrays;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -9,9 +11,14 @@ import org.rocksdb.Slice;
 
 /** Iterates over the rows before a bound, in the state that a {@link DatabaseSource} shows. */
 public class RowIterator implements AutoCloseable {
+  private static final int BUFFER_BYTES = RowFormat.INLINE_BYTES + 64;
+
   private final Slice bound;
   private final ReadOptions bounded;
   public final RocksIterator iterator;
+
+  /** A copy from here costs less than an array that native code makes. */
+  private final byte[] buffer = new byte[BUFFER_BYTES];
 
   /**
    * @param end exclusive
@@ -32,6 +39,17 @@ public class RowIterator implements AutoCloseable {
             .setFillCache(cached)
             .setMaxSkippableInternalKeys(mostSkipped);
     iterator = source.db().newIterator(bounded);
+  }
+
+  /** Returns the key of the current row. */
+  public final byte[] rowKey() {
+    int length = iterator.key(buffer);
+    return length <= buffer.length ? Arrays.copyOf(buffer, length) : iterator.key();
+  }
+
+  public final byte[] rowValue() {
+    int length = iterator.value(buffer);
+    return length <= buffer.length ? Arrays.copyOf(buffer, length) : iterator.value();
   }
 
   /** Throws the exception that ended an iteration, if there is one. */

@@ -86,7 +86,7 @@ public interface Source {
     // Only a source that is read in steps has to do this.
   }
 
-  /** As {@link #withValue}, for several versions without their values. */
+  /** As {@link #withValue}, for several versions. */
   default List<Version> withValues(List<Version> versions) {
     return versions.stream().map(this::withValue).toList();
   }
