@@ -8,6 +8,7 @@ import dev.kelvin.proto.lease.AskResponse;
 import dev.kelvin.proto.lease.LeaseTimesGrpc;
 import dev.kelvin.proto.lease.Question;
 import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.Member;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.ChannelOption;
@@ -34,6 +35,8 @@ public final class LeaseClient implements LeaseForwarder.Others, AutoCloseable {
   private final Executor executor;
   private final int deadlineMillis;
   private long asked;
+  private List<String> parsedUrls = List.of();
+  private Optional<PeerAddress> url = Optional.empty();
   private boolean atOrigin;
   private PeerAddress address;
   private ManagedChannel channel;
@@ -62,7 +65,11 @@ public final class LeaseClient implements LeaseForwarder.Others, AutoCloseable {
   @Override
   public void ask(long leader, List<LeaseQuery> questions, Lessor.Answer answer) {
     var now = cluster.get();
-    var url = now.member(leader).flatMap(m -> PeerAddress.first(m.peerUrls()));
+    var urls = now.member(leader).map(Member::peerUrls).orElse(List.of());
+    if (!urls.equals(parsedUrls)) {
+      parsedUrls = urls;
+      url = PeerAddress.first(urls);
+    }
     if (url.isEmpty()) {
       answer.unknown();
       return;

@@ -35,7 +35,7 @@ public final class LeaseForwarder implements LeaseTimes {
   static final int MAX_CALL = 8192;
 
   /** Sends queries to another member. The answer arrives on the executor of this class. */
-  interface Others {
+  public interface Others {
     void ask(long leader, List<LeaseQuery> asked, Lessor.Answer answer);
   }
 

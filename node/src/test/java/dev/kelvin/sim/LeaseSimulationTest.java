@@ -36,6 +36,7 @@ class LeaseSimulationTest {
           "leases kept", () -> world.scheduler().now() > mended + 15 * Scheduler.SECOND);
       assertTrue(leasing.kept() > 0, "some leases were kept alive");
       assertTrue(leasing.ended() > 0, "some leases ended");
+      assertTrue(leasing.batches() > 0, "some queries travelled together");
       leasing.stop();
       simulation.until(
           "the end of all leases",

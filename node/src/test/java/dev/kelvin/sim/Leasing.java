@@ -2,8 +2,9 @@ package dev.kelvin.sim;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.Violation;
+import dev.kelvin.error.ApiError;
 import dev.kelvin.lease.LeaseQuery;
-import dev.kelvin.lease.Lessor;
+import dev.kelvin.lease.LeaseTimes;
 import dev.kelvin.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.replica.Replica;
@@ -12,7 +13,6 @@ import dev.kelvin.store.command.PutWithTtl;
 import dev.kelvin.store.model.Outcome;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -44,6 +44,7 @@ final class Leasing {
 
   private final Set<Long> keptBeyondTheirTime = new HashSet<>();
   private int lost;
+  private int batches;
   private long lastId;
   private boolean stopped;
 
@@ -76,6 +77,15 @@ final class Leasing {
   /** Leases that ended though a client went on to renew them. */
   int lost() {
     return lost;
+  }
+
+  /** Calls to a leader that had several queries. */
+  int batches() {
+    return batches;
+  }
+
+  void called(int queries) {
+    batches += queries > 1 ? 1 : 0;
   }
 
   /** A node applied the end of a lease. */
@@ -211,9 +221,12 @@ final class Leasing {
       careless |= sent - asked > TTL_SECONDS * Scheduler.SECOND / 2;
       asked = sent;
       var call = call(this::renew);
+      var node = anyNode();
+      askTime(node, Math.max(1, lastId - random.nextInt(4 * CLIENTS)));
       ask(
-          anyNode(),
+          node,
           new LeaseQuery(lease, true),
+          random.nextBoolean(),
           seconds ->
               call.accept(
                   () -> {
@@ -232,52 +245,39 @@ final class Leasing {
     }
   }
 
-  /** Asks a node, which asks the one that it takes for the leader. */
-  private void ask(SimNode node, LeaseQuery ask, Consumer<Long> answer) {
+  /** A lease lives as long as was promised, and no longer once any node has ended it. */
+  private void askTime(SimNode node, long lease) {
+    boolean wasGone = gone.containsKey(lease);
+    long promise = promised.getOrDefault(lease, 0L);
+    ask(
+        node,
+        new LeaseQuery(lease, false),
+        false,
+        seconds -> {
+          if (seconds < 0 ? world.scheduler().now() < promise : wasGone) {
+            throw new Violation(
+                "leases", "%s tells %d s of lease %d".formatted(node.name(), seconds, lease));
+          }
+        });
+  }
+
+  private static void ask(SimNode node, LeaseQuery ask, boolean urgent, Consumer<Long> answer) {
     if (!node.serving()) {
       return;
     }
-    var leader = world.machineOf(node.status().leader());
-    if (leader == node) {
-      askHere(node, ask, answer);
-    } else if (leader != null) {
-      world
-          .network()
-          .send(
-              node.place(),
-              leader.place(),
-              true,
-              () -> {
-                if (leader.serving()) {
-                  askHere(
-                      leader,
-                      ask,
-                      seconds ->
-                          world
-                              .network()
-                              .send(
-                                  leader.place(),
-                                  node.place(),
-                                  true,
-                                  () -> answer.accept(seconds)));
-                }
-              });
-    }
-  }
-
-  private static void askHere(SimNode node, LeaseQuery ask, Consumer<Long> answer) {
     node.life()
         .lessor()
         .ask(
             ask,
-            new Lessor.Answer() {
+            urgent,
+            new LeaseTimes.Answer() {
               @Override
-              public void done(List<LeaseQuery.Times> times) {
-                answer.accept(times.getFirst().seconds());
+              public void done(LeaseQuery.Times times) {
+                answer.accept(times.seconds());
               }
 
               @Override
-              public void unknown() {
+              public void refused(ApiError refusal) {
                 // Whoever asked tries again.
               }
             });

@@ -81,7 +81,12 @@ final class Requests {
     var key = key();
     var kv = known.get(key);
     var get = new Request.Range(key, null, 0, 0, false);
-    return switch (random.nextInt(5)) {
+    return switch (random.nextInt(6)) {
+      case 5 ->
+          new Request.Txn(
+              List.of(compare(key, Target.MOD, Relation.EQUAL, kv == null ? 0 : kv.mod())),
+              List.of(get, new Request.Range(key(), null, 0, 0, false)),
+              List.of(get, everything()));
       case 0 ->
           new Request.Txn(
               List.of(compare(key, Target.CREATE, Relation.EQUAL, 0)),

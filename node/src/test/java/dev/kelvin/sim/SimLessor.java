@@ -1,6 +1,8 @@
 package dev.kelvin.sim;
 
+import dev.kelvin.lease.LeaseForwarder;
 import dev.kelvin.lease.LeaseQuery;
+import dev.kelvin.lease.LeaseTimes;
 import dev.kelvin.lease.Lessor;
 import dev.kelvin.replica.Replica;
 import dev.kelvin.store.Store;
@@ -9,8 +11,10 @@ import dev.kelvin.store.model.LeaseListener;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
-/** The lessor of one life of a process, and the thread it runs on. */
+/** The lessor and the forwarder of one life of a process, and the thread that they run on. */
 final class SimLessor implements LeaseListener {
   private static final long PERIOD = 50 * Scheduler.MILLISECOND;
   private static final long WORK = 30;
@@ -20,6 +24,7 @@ final class SimLessor implements LeaseListener {
   private final SimNode machine;
   private final Life life;
   private final Lessor lessor;
+  private final LeaseForwarder forwarder;
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private boolean running;
 
@@ -31,6 +36,15 @@ final class SimLessor implements LeaseListener {
     this.machine = machine;
     this.life = life;
     lessor = new Lessor(replica, store, this::execute, () -> clock, ELECTION_MILLIS);
+    forwarder =
+        new LeaseForwarder(
+            machine.member(),
+            replica,
+            lessor,
+            this::call,
+            this::execute,
+            () -> clock,
+            7 * ELECTION_MILLIS);
     store.listen(this);
   }
 
@@ -41,7 +55,7 @@ final class SimLessor implements LeaseListener {
             PERIOD,
             () -> {
               if (life.lives()) {
-                execute(lessor::step);
+                execute(forwarder::step);
                 begin();
               }
             });
@@ -52,8 +66,52 @@ final class SimLessor implements LeaseListener {
     clock += 10;
   }
 
-  void ask(LeaseQuery ask, Lessor.Answer answer) {
-    execute(() -> lessor.ask(List.of(ask), answer));
+  void ask(LeaseQuery ask, boolean urgent, LeaseTimes.Answer answer) {
+    forwarder.ask(ask, urgent, Runnable::run, answer);
+  }
+
+  /** One call to the leader, which ends at its deadline as that of a real node does. */
+  private void call(long leaderId, List<LeaseQuery> asked, Lessor.Answer answer) {
+    world.leasing().called(asked.size());
+    var open = new AtomicBoolean(true);
+    Consumer<Runnable> end =
+        result -> {
+          if (open.getAndSet(false)) {
+            execute(result);
+          }
+        };
+    world
+        .scheduler()
+        .after(2 * ELECTION_MILLIS * Scheduler.MILLISECOND, () -> end.accept(answer::unknown));
+    var leader = world.machineOf(leaderId);
+    if (leader == null) {
+      end.accept(answer::unknown);
+      return;
+    }
+    var network = world.network();
+    var back =
+        new Lessor.Answer() {
+          @Override
+          public void done(List<LeaseQuery.Times> times) {
+            network.send(
+                leader.place(), machine.place(), true, () -> end.accept(() -> answer.done(times)));
+          }
+
+          @Override
+          public void unknown() {
+            network.send(leader.place(), machine.place(), true, () -> end.accept(answer::unknown));
+          }
+        };
+    network.send(
+        machine.place(),
+        leader.place(),
+        true,
+        () -> {
+          if (leader.serving()) {
+            var there = leader.life().lessor();
+            there.execute(() -> there.lessor.ask(asked, back));
+          }
+        });
   }
 
   private void execute(Runnable task) {

@@ -8,6 +8,7 @@ import dev.kelvin.checker.client.Messages;
 import dev.kelvin.replica.Replica;
 import dev.kelvin.store.Cursors;
 import dev.kelvin.store.Reader;
+import dev.kelvin.store.apply.ReadOnlyTxn;
 import dev.kelvin.store.model.Outcome;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -39,8 +40,11 @@ final class SimServer {
       if (range.serializable()) {
         read(range, answer);
       } else {
-        replica.barrier(executor, barrier(range, answer));
+        replica.barrier(executor, barrier(() -> read(range, answer), answer));
       }
+    } else if (request instanceof Request.Txn txn && ReadOnlyTxn.isRead(Messages.txn(txn))) {
+      Runnable read = () -> finish(answer, Etcd.result(Cursors.txn(reader, Messages.txn(txn))));
+      replica.barrier(executor, barrier(read, answer));
     } else {
       replica.propose(Etcd.kind(request), Etcd.payload(request), executor, completion(answer));
     }
@@ -56,11 +60,11 @@ final class SimServer {
     }
   }
 
-  private Replica.Barrier barrier(Request.Range range, Consumer<Result> answer) {
+  private Replica.Barrier barrier(Runnable read, Consumer<Result> answer) {
     return new Replica.Barrier() {
       @Override
       public void reached() {
-        read(range, answer);
+        read.run();
       }
 
       @Override

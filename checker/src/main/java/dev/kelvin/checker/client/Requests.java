@@ -79,7 +79,14 @@ public final class Requests {
   private Request txn(RandomGenerator random, String key, String value) {
     var kv = known.get(key);
     var get = new Request.Range(key, null, 0, 0, false);
-    return switch (random.nextInt(4)) {
+    return switch (random.nextInt(5)) {
+      case 4 ->
+          new Request.Txn(
+              List.of(
+                  new Request.Compare(
+                      key, Target.MOD, Relation.EQUAL, kv == null ? 0 : kv.mod(), null)),
+              List.of(get),
+              List.of(get, everything()));
       case 0 ->
           new Request.Txn(
               List.of(new Request.Compare(key, Target.CREATE, Relation.EQUAL, 0, null)),
