@@ -12,6 +12,7 @@ import dev.kelvin.api.etcd.wire.Call;
 import dev.kelvin.api.etcd.wire.CallMeters;
 import dev.kelvin.api.etcd.wire.ClientErrorLog;
 import dev.kelvin.api.etcd.wire.DirectCalls;
+import dev.kelvin.api.etcd.wire.DirectLocalCall;
 import dev.kelvin.api.etcd.wire.UploadMemory;
 import dev.kelvin.memory.Pool;
 import dev.kelvin.proto.etcdserverpb.AuthGrpc;
@@ -21,6 +22,7 @@ import dev.kelvin.proto.etcdserverpb.WatchGrpc;
 import dev.kelvin.proto.v1.KeyValueGrpc;
 import dev.kelvin.transport.ClientAcceptor;
 import dev.kelvin.transport.ClientConnections;
+import dev.kelvin.transport.LocalCall;
 import dev.kelvin.transport.PortTls;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
@@ -76,6 +78,8 @@ public final class EtcdServer implements AutoCloseable {
 
   /** Quarkus starts the first. A second one has the Unix sockets of a node that has ports, too. */
   private volatile List<Server> servers = List.of();
+
+  private volatile LocalCall.Direct directCalls;
 
   public EtcdServer(
       ServiceContext context,
@@ -155,6 +159,7 @@ public final class EtcdServer implements AutoCloseable {
         .methods()
         .forEach((name, method) -> frequent.put(LeaseGrpc.SERVICE_NAME + "/" + name, method));
     frequent.put(AuthGrpc.SERVICE_NAME + "/Authenticate", auth.methods().get("Authenticate"));
+    directCalls = DirectLocalCall.of(frequent, answers, calls);
     var uploads =
         new UploadMemory(
             requests.memory(),
@@ -214,6 +219,11 @@ public final class EtcdServer implements AutoCloseable {
    */
   public LocalAddress startInner() {
     return inner.start();
+  }
+
+  /** Offers the most frequent calls to other servers of this node. Null before {@link #build}. */
+  public LocalCall.Direct directCalls() {
+    return directCalls;
   }
 
   /** The metrics of all services except reflection. */

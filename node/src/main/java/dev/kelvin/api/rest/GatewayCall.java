@@ -10,6 +10,7 @@ import dev.kelvin.memory.Pools;
 import dev.kelvin.memory.Reservation;
 import dev.kelvin.transport.ClientAddresses;
 import dev.kelvin.transport.GrpcFraming;
+import dev.kelvin.transport.LocalCall;
 import dev.kelvin.transport.VertxInternals;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -17,12 +18,13 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.local.LocalAddress;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
-import io.netty.handler.codec.http2.Http2Headers;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
@@ -31,21 +33,26 @@ import org.jboss.logging.Logger;
  * translation serves all methods, with the checks, limits and errors of the client port. All
  * methods are called on the event loop of the request unless they say otherwise.
  */
-final class GatewayCall implements InnerConnection.Listener {
+final class GatewayCall implements LocalCall.Listener {
   static final String TYPE = "application/json";
 
   private static final String TOKEN = "Grpc-Metadata-Token";
 
+  private static final String HAS_LEADER = "Grpc-Metadata-Hasleader";
   private static final Logger LOG = Logger.getLogger(GatewayCall.class);
 
   /** A long text takes a second, for which its translation must not hold up an event loop. */
   private static final Executor TRANSLATORS = Executors.newVirtualThreadPerTaskExecutor();
+
+  /** A body up to this length is translated on the event loop. */
+  private static final int SHORT_BYTES = 16 << 10;
 
   /** Time after which a client is disconnected that takes nothing of what is sent to it. */
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private final HttpServerRequest request;
   private final MethodDescriptor<?, ?> method;
+  private final LocalCall.Client client;
   private final GatewayResponse response;
 
   /** For the request, until the service has it. */
@@ -54,11 +61,17 @@ final class GatewayCall implements InnerConnection.Listener {
   private final Executor loop = RequestEventLoop.current();
 
   /** Null until the call begins. */
-  private InnerConnection.Call call;
+  private LocalCall call;
 
   GatewayCall(HttpServerRequest request, MethodDescriptor<?, ?> method, Pools plan) {
     this.request = request;
     this.method = method;
+    client =
+        new LocalCall.Client(
+            ClientAddresses.of(VertxInternals.handlerContext(request).channel()),
+            request.getHeader(
+                request.headers().contains(TOKEN) ? TOKEN : HttpHeaders.AUTHORIZATION),
+            "true".equals(request.getHeader(HAS_LEADER)));
     memory = plan.pool(Pool.REQUESTS).reserveSmall();
     response =
         new GatewayResponse(
@@ -75,16 +88,15 @@ final class GatewayCall implements InnerConnection.Listener {
 
   /** Returns the client as the service will see it. */
   Caller caller() {
-    var token =
-        request.getHeader(request.headers().contains(TOKEN) ? TOKEN : HttpHeaders.AUTHORIZATION);
-    var address = ClientAddresses.of(VertxInternals.handlerContext(request).channel());
-    return (token == null ? Caller.NOBODY : CallerLookup.withToken(token)).from(address.getHost());
+    var token = client.token();
+    return (token == null ? Caller.NOBODY : CallerLookup.withToken(token))
+        .from(client.address().getHost());
   }
 
   /**
    * @param services has the services of this node. Called on another thread.
    */
-  void begin(ByteString body, Supplier<LocalAddress> services) {
+  void begin(ByteString body, LocalCall.Direct direct, Supplier<LocalAddress> services) {
     UnreadResponse.watch(
         request,
         PATIENCE,
@@ -93,38 +105,48 @@ final class GatewayCall implements InnerConnection.Listener {
           response.close();
         });
     SlowRequestTimeout.arrived(request);
-    if (memory.admit(GatewayJson.memory(body))) {
-      TRANSLATORS.execute(() -> translate(body, services));
-    } else {
+    if (!memory.admit(GatewayJson.memory(body))) {
       stop(ApiError.TOO_MANY_REQUESTS);
+    } else if (body.size() <= SHORT_BYTES && direct.has(method.getFullMethodName())) {
+      translate(
+          body,
+          messages ->
+              call =
+                  direct.begin(
+                      method.getFullMethodName(),
+                      messages.getFirst().toByteArray(),
+                      client,
+                      loop,
+                      this));
+    } else {
+      TRANSLATORS.execute(() -> translate(body, messages -> frame(messages, services.get())));
     }
   }
 
-  /** Called on a thread that translates. */
-  private void translate(ByteString body, Supplier<LocalAddress> services) {
+  private void translate(ByteString body, Consumer<List<Message>> then) {
     try {
       boolean several = !method.getType().clientSendsOneMessage();
-      var messages = GatewayJson.read(body, prototype(method.getRequestMarshaller()), several);
-      var encoded =
-          Unpooled.buffer(
-              messages.stream()
-                  .mapToInt(each -> GrpcFraming.PREFIX_BYTES + each.getSerializedSize())
-                  .sum());
-      messages.forEach(
-          each ->
-              encoded
-                  .writeByte(0)
-                  .writeInt(each.getSerializedSize())
-                  .writeBytes(each.toByteArray()));
-      memory.resize(encoded.readableBytes());
-      var address = services.get();
-      loop.execute(() -> send(address, encoded));
+      then.accept(GatewayJson.read(body, prototype(method.getRequestMarshaller()), several));
     } catch (InvalidProtocolBufferException invalid) {
       stop(ApiError.invalidArgument(invalid.getMessage()));
     } catch (RuntimeException defect) {
       LOG.errorf(defect, "%s failed over the JSON gateway", method.getFullMethodName());
       stop(ApiError.INTERNAL_ERROR);
     }
+  }
+
+  /** Called on a thread that translates. */
+  private void frame(List<Message> messages, LocalAddress services) {
+    var encoded =
+        Unpooled.buffer(
+            messages.stream()
+                .mapToInt(each -> GrpcFraming.PREFIX_BYTES + each.getSerializedSize())
+                .sum());
+    messages.forEach(
+        each ->
+            encoded.writeByte(0).writeInt(each.getSerializedSize()).writeBytes(each.toByteArray()));
+    memory.resize(encoded.readableBytes());
+    loop.execute(() -> send(services, encoded));
   }
 
   private void send(LocalAddress services, ByteBuf messages) {
@@ -138,21 +160,15 @@ final class GatewayCall implements InnerConnection.Listener {
             .authority("localhost")
             .path("/" + method.getFullMethodName())
             .add("content-type", "application/grpc")
-            .add("te", "trailers");
-    forward("Grpc-Metadata-Hasleader", "hasleader", headers);
-    forward(HttpHeaders.AUTHORIZATION, "authorization", headers);
-    forward(TOKEN, "token", headers);
-    var client = VertxInternals.handlerContext(request).channel();
-    headers.add(ClientAddresses.GATEWAY_HEADER, ClientAddresses.of(client).toString());
-    call = InnerConnection.call(client.eventLoop(), services, headers, messages, this);
-  }
-
-  private void forward(CharSequence header, String key, Http2Headers headers) {
-    var value = request.getHeader(header);
-    if (value != null) {
+            .add("te", "trailers")
+            .add("hasleader", Boolean.toString(client.requiresLeader()))
+            .add(ClientAddresses.GATEWAY_HEADER, client.address().toString());
+    if (client.token() != null) {
       // gRPC's metadata can have no other characters.
-      headers.add(key, value.replaceAll("[^ -~]", "?"));
+      headers.add("token", client.token().replaceAll("[^ -~]", "?"));
     }
+    var channel = VertxInternals.handlerContext(request).channel();
+    call = InnerConnection.call(channel.eventLoop(), services, headers, messages, this);
   }
 
   @Override

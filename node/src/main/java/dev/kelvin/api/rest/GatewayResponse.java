@@ -1,6 +1,6 @@
 package dev.kelvin.api.rest;
 
-import static dev.kelvin.api.rest.InnerConnection.WINDOW_BYTES;
+import static dev.kelvin.transport.LocalCall.WINDOW_BYTES;
 import static io.netty.buffer.ByteBufUtil.writeAscii;
 
 import com.google.protobuf.Descriptors.Descriptor;

@@ -1,5 +1,6 @@
 package dev.kelvin.api.rest;
 
+import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import dev.kelvin.api.RequestHandler;
 import dev.kelvin.api.Shares;
@@ -7,6 +8,7 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.memory.Pools;
 import dev.kelvin.proto.etcdserverpb.LeaseGrpc;
 import dev.kelvin.transport.ClientConnection;
+import dev.kelvin.transport.LocalCall;
 import dev.kelvin.transport.VertxInternals;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -21,6 +23,7 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * Serves etcd's JSON gateway: {@code /v3/…}. Each path stands for a method of the client port.
@@ -37,6 +40,7 @@ public class GatewayRoutes {
   private static final int BODY_OVERHEAD = 64 << 10;
 
   private final RequestBodies bodies;
+  private final Supplier<LocalCall.Direct> direct;
   private final Instance<LocalAddress> services;
   private final int maxBody;
   private final Pools memory;
@@ -55,8 +59,10 @@ public class GatewayRoutes {
   GatewayRoutes(
       RequestBodies bodies,
       RequestHandler requests,
+      Instance<LocalCall.Direct> direct,
       Instance<LocalAddress> services,
       BrowserRules browsers) {
+    this.direct = Suppliers.memoize(direct::get);
     this.browsers = browsers;
     this.bodies = bodies;
     this.services = services;
@@ -158,7 +164,7 @@ public class GatewayRoutes {
       }
       endless.add(call);
     }
-    call.begin(body, services::get);
+    call.begin(body, direct.get(), services::get);
     if (stopping) {
       call.stop(ApiError.STOPPED);
     }

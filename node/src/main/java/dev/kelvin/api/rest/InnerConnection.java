@@ -1,6 +1,7 @@
 package dev.kelvin.api.rest;
 
 import dev.kelvin.error.ApiError;
+import dev.kelvin.transport.LocalCall;
 import io.grpc.Status;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
@@ -33,16 +34,10 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the gRPC services of this node, in its own memory. Unlike grpc-java's client, it passes
- * responses on as they arrive, and only as many bytes as the caller allows. So what an HTTP client
- * does not read stays with the service, under the limits of the client port. Confined to one event
- * loop.
+ * Carries {@link LocalCall}s over HTTP/2 in the memory of this node. Confined to one event loop.
  */
 @NullMarked
 final class InnerConnection {
-  /** Bytes that a call can receive before it allows more. */
-  static final int WINDOW_BYTES = 2 << 10;
-
   /** After so many, a new connection takes over. So none reaches the server's limit for calls. */
   private static final int MAX_CALLS = 8000;
 
@@ -51,17 +46,6 @@ final class InnerConnection {
 
   private static final Status STOPPED = Status.UNAVAILABLE.withDescription(ApiError.STOPPED.text());
   private static final FastThreadLocal<InnerConnection> CURRENT = new FastThreadLocal<>();
-
-  interface Listener {
-    /** The server has taken the request. */
-    void sent();
-
-    /** Gets the next bytes of the responses with their prefixes, which it must copy. */
-    void received(ByteBuf bytes);
-
-    /** Called once, unless the call is canceled. */
-    void closed(Status status);
-  }
 
   private final Http2ConnectionHandler handler;
   private final Channel channel;
@@ -80,7 +64,7 @@ final class InnerConnection {
             .frameListener(new Frames())
             // The server may end any number of calls whose clients do not read.
             .decoderEnforceMaxRstFramesPerWindow(0, 0)
-            .initialSettings(new Http2Settings().initialWindowSize(WINDOW_BYTES))
+            .initialSettings(new Http2Settings().initialWindowSize(LocalCall.WINDOW_BYTES))
             .build();
     channel =
         new Bootstrap()
@@ -111,7 +95,7 @@ final class InnerConnection {
       LocalAddress server,
       Http2Headers headers,
       ByteBuf request,
-      Listener listener) {
+      LocalCall.Listener listener) {
     var connection = CURRENT.get();
     if (connection == null || connection.begunCalls == MAX_CALLS || !connection.channel.isOpen()) {
       connection = new InnerConnection(loop, server);
@@ -120,7 +104,7 @@ final class InnerConnection {
     return connection.begin(headers, request, listener);
   }
 
-  private Call begin(Http2Headers headers, ByteBuf request, Listener listener) {
+  private Call begin(Http2Headers headers, ByteBuf request, LocalCall.Listener listener) {
     var call = new Call(2 * ++begunCalls + 1, listener);
     calls.put(call.id, call);
     if (!channel.isOpen()) {
@@ -157,12 +141,12 @@ final class InnerConnection {
     channel.flush();
   }
 
-  final class Call {
+  final class Call implements LocalCall {
     private final int id;
-    private final Listener listener;
+    private final LocalCall.Listener listener;
     private long windowBytes = WINDOW_BYTES;
 
-    private Call(int id, Listener listener) {
+    private Call(int id, LocalCall.Listener listener) {
       this.id = id;
       this.listener = listener;
     }
@@ -188,8 +172,8 @@ final class InnerConnection {
       channel.flush();
     }
 
-    /** Lets up to so many further bytes arrive. */
-    void allow(long bytes) {
+    @Override
+    public void allow(long bytes) {
       if (2 * windowBytes < bytes && calls.containsKey(id)) {
         int more = (int) (bytes - windowBytes);
         windowBytes = bytes;
@@ -197,7 +181,8 @@ final class InnerConnection {
       }
     }
 
-    void cancel() {
+    @Override
+    public void cancel() {
       remove(id);
       if (handler.connection().stream(id) != null) {
         var context = ready.getNow();
@@ -250,7 +235,7 @@ final class InnerConnection {
 
     @Override
     public void onRstStreamRead(ChannelHandlerContext context, int id, long error) {
-      end(id, Status.UNAVAILABLE.withDescription("kelvin: the node has broken the response off"));
+      end(id, GatewayError.status(ApiError.BROKEN_OFF));
     }
   }
 

@@ -23,6 +23,7 @@ import dev.kelvin.app.options.UnixSocket;
 import dev.kelvin.memory.MemoryPlan;
 import dev.kelvin.memory.ThreadCounts;
 import dev.kelvin.runtime.Node;
+import dev.kelvin.transport.LocalCall;
 import dev.kelvin.transport.PortTls;
 import io.netty.channel.local.LocalAddress;
 import io.prometheus.client.CollectorRegistry;
@@ -205,6 +206,12 @@ public class ServerBeans {
   @Singleton
   LocalAddress innerAddress(EtcdServer etcd) {
     return etcd.startInner();
+  }
+
+  @Produces
+  @Singleton
+  LocalCall.Direct directCalls(EtcdServer etcd) {
+    return etcd.directCalls();
   }
 
   void addGateway(@Observes Router http, GatewayRoutes gateway, Launch launch) {

@@ -78,6 +78,11 @@ public final class Callers {
     return (withToken == null ? withCertificate(connection) : withToken).from(trace.host());
   }
 
+  /** Returns the client of a call of the JSON gateway. Its certificate does not count. */
+  static Caller ofGateway(String token, Trace trace) {
+    return (token == null ? Caller.NOBODY : withToken(token)).from(trace.host());
+  }
+
   /** Returns the client of a call that has no trace yet. */
   static Caller of(Http2Headers headers, Channel connection) {
     return of(withToken(headers), connection, trace(connection, "", headers));

@@ -61,7 +61,7 @@ final class StreamedResponseSender {
             () -> breakOff(Http2Error.ENHANCE_YOUR_CALM, Status.Code.RESOURCE_EXHAUSTED));
   }
 
-  private static Message outline(StreamedResponse answer, ResponseEncoder encoder) {
+  static Message outline(StreamedResponse answer, ResponseEncoder encoder) {
     var outline = answer.frame().toBuilder();
     if (outline instanceof RangeResponse.Builder range) {
       range.addKvs(Gap.of(answer.bytes()));
