@@ -50,6 +50,7 @@ public class Lifecycle {
       launch.running().whenRemoved(() -> Quarkus.asyncExit(0));
     }
     MemoryTrimmer.start(launch.running().node());
+    OldSpaceCollector.start();
   }
 
   /**

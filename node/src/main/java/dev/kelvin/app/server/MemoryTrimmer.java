@@ -108,9 +108,13 @@ final class MemoryTrimmer {
         .sum();
   }
 
+  static boolean pauseIsShort() {
+    return MemoryPlan.PROCESS.liveBytes() <= MAX_LIVE_BYTES;
+  }
+
   /** The limit for free heap holds only for this collection. Under load it would cause more. */
   private static void collect() {
-    if (MemoryPlan.PROCESS.liveBytes() > MAX_LIVE_BYTES) {
+    if (!pauseIsShort()) {
       return;
     }
     var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
