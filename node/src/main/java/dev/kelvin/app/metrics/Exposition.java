@@ -3,6 +3,8 @@ package dev.kelvin.app.metrics;
 import dev.kelvin.meter.Histogram;
 import java.math.BigDecimal;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Writes a page in Prometheus's text format, version 0.0.4. It accepts every metric name, because
@@ -22,7 +24,10 @@ final class Exposition {
 
   private static final int SMALL = -4;
 
-  private final StringBuilder page = new StringBuilder(1 << 16);
+  /** The bounds of all histograms are a few dozen constants. */
+  private static final Map<Double, String> BOUNDS = new ConcurrentHashMap<>();
+
+  private final StringBuilder page = new StringBuilder(1 << 18);
   private final List<String> hiddenPrefixes;
   private String name;
   private boolean hidden;
@@ -60,7 +65,8 @@ final class Exposition {
     var own = labels(labels);
     var before = own.isEmpty() ? "" : own + ',';
     for (int i = 0; i < values.bounds().length; i++) {
-      line("_bucket", before + "le=\"" + number(values.bounds()[i]) + '"', values.cumulative()[i]);
+      var bound = BOUNDS.computeIfAbsent(values.bounds()[i], Exposition::number);
+      line("_bucket", before + "le=\"" + bound + '"', values.cumulative()[i]);
     }
     line("_bucket", before + "le=\"+Inf\"", values.count());
     line("_sum", own, Double.toString(values.sum()));

@@ -43,6 +43,7 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /**
@@ -114,7 +115,7 @@ public class Metrics {
     ProcessMetrics.write(page);
     var rest = new StringWriter();
     TextFormat.write004(rest, jvm.metricFamilySamples());
-    return Response.ok(page.text() + rest).type(TYPE).build();
+    return Response.ok((page.text() + rest).getBytes(StandardCharsets.UTF_8)).type(TYPE).build();
   }
 
   private void member(Exposition page, LocalMember member) {

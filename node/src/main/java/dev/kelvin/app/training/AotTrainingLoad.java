@@ -36,9 +36,7 @@ import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
-import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +61,7 @@ final class AotTrainingLoad {
   private static final String ROOT = "root";
   private static final AuthenticateRequest LOGIN =
       AuthenticateRequest.newBuilder().setName(ROOT).setPassword(ROOT).build();
-  private static final Metadata.Key<String> TOKEN =
+  static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
   /** What all calls send. Changed only while no client runs. */
@@ -103,7 +101,7 @@ final class AotTrainingLoad {
     awaitVoters(admin);
     var tls = Optional.of(ClientTls.trustingAll(Optional.empty()));
     for (int i = 0; i < CONNECTIONS; i++) {
-      channel(first.listenAddresses().client(), i == 0 ? tls : Optional.empty());
+      channel(first.listenAddresses().client(), i % 2 == 0 ? tls : Optional.empty());
     }
     TrainingLists.run(channels.getLast());
     stand();
@@ -111,7 +109,7 @@ final class AotTrainingLoad {
     admin.transfer(TransferRequest.getDefaultInstance());
     logIn();
     use();
-    look(first);
+    new TrainingEveryday(first, channels.get(1), headers).run(Duration.ofSeconds(2 * SECONDS));
   }
 
   private ManagedChannel channel(Address address, Optional<ClientTls> tls) {
@@ -216,6 +214,8 @@ final class AotTrainingLoad {
         case 5, 6, 7 -> kv.range(range.setSerializable(true).build(), answer());
         case 8, 9, 10, 11, 12, 13, 14, 15 -> kv.range(range.build(), answer());
         case 16, 17 -> auth.authenticate(LOGIN, answer());
+        case 18, 19 -> kv.range(neighbours(key), answer());
+        case 20 -> kv.txn(gets(turn), answer());
         default -> kv.put(put, answer());
       }
     }
@@ -250,6 +250,16 @@ final class AotTrainingLoad {
         .build();
   }
 
+  /** Some of these transactions are too long for an event loop. */
+  private static TxnRequest gets(int turn) {
+    var txn = TxnRequest.newBuilder();
+    for (int i = turn % 21; i >= 0; i--) {
+      var key = ByteString.copyFromUtf8("key-" + (turn + i) * 31L % KEYS);
+      txn.addSuccessBuilder().getRequestRangeBuilder().setKey(key);
+    }
+    return txn.build();
+  }
+
   /** Has the form in which Kubernetes writes. Each result of the comparison takes its turn. */
   private static TxnRequest transaction(ByteString key, PutRequest put, int result) {
     return TxnRequest.newBuilder()
@@ -278,16 +288,6 @@ final class AotTrainingLoad {
     @Override
     public void onCompleted() {
       // The stream ends when the node stops.
-    }
-  }
-
-  /** Requests the pages that Kubernetes and Prometheus request. */
-  private static void look(Options first) throws IOException {
-    for (var path : List.of("/livez", "/readyz", "/metrics")) {
-      var url = URI.create("http://" + first.listenAddresses().http() + path).toURL();
-      var connection = (HttpURLConnection) url.openConnection();
-      connection.getInputStream().readAllBytes();
-      connection.disconnect();
     }
   }
 }
