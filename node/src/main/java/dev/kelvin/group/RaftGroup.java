@@ -52,6 +52,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jboss.logging.Logger;
@@ -226,6 +227,11 @@ public final class RaftGroup implements AutoCloseable {
     var spaceCompactor =
         new SpaceCompactor(config.autoCompaction(), replica, store, storage.quotaBytes(), clock);
     var journal = new JournalUpkeep(replica, store, room, storage.quotaBytes());
+    LongConsumer inlining =
+        freeBytes ->
+            store.inlineValues(
+                store.sizes().hasRoomForInlineValues(freeBytes, storage.quotaBytes()));
+    inlining.accept(room.getAsLong() - store.sizeOnDisk());
     // The reserve keeps merges within a given size. A node that is beyond it gets back only by
     // them.
     var defragmentation =
@@ -241,7 +247,7 @@ public final class RaftGroup implements AutoCloseable {
             roomBytes -> {
               spaceCompactor.measured(roomBytes);
               defragmentation.look(roomBytes, replica.space().isTight());
-              store.allowGrowth(isHalfEmpty(store.sizeInUse(), roomBytes, storage.quotaBytes()));
+              inlining.accept(roomBytes);
             },
             () -> {
               replica.trySpaceAgain();
@@ -339,10 +345,6 @@ public final class RaftGroup implements AutoCloseable {
       store.close();
       throw e;
     }
-  }
-
-  private static boolean isHalfEmpty(long usedBytes, long freeBytes, long quotaBytes) {
-    return usedBytes < freeBytes && (quotaBytes == 0 || usedBytes < quotaBytes / 2);
   }
 
   /** Returns the size that the store can reach until only the reserve is left on the disk. */

@@ -83,7 +83,7 @@ public final class Store implements StateMachine, Reader {
   private volatile OpenStore live;
   private volatile boolean closed;
   private volatile boolean holding = true;
-  private volatile boolean mayGrow;
+  private volatile boolean inlining;
   private volatile StoreException failure;
   private final RemovalWaiters removals = new RemovalWaiters();
   private volatile ChangeListener changeListener = ChangeListener.NOBODY;
@@ -315,9 +315,12 @@ public final class Store implements StateMachine, Reader {
     holding = hold;
   }
 
-  /** Sets whether housekeeping may take more space, to make reads faster. At first it may not. */
-  public void allowGrowth(boolean allowed) {
-    mayGrow = allowed;
+  /**
+   * Sets whether the store keeps small values twice, to make ranges faster. At first it does not.
+   */
+  public void inlineValues(boolean allowed) {
+    inlining = allowed;
+    live.database().inlineValues().allow(allowed);
   }
 
   /** Sets the listener for changes. Call this before anything is applied. */
@@ -445,12 +448,12 @@ public final class Store implements StateMachine, Reader {
 
   @Override
   public boolean hasHousekeeping() {
-    return live.hasHousekeeping(holding, mayGrow);
+    return live.hasHousekeeping(holding);
   }
 
   @Override
   public boolean housekeep() {
-    boolean worked = use(state -> state.housekeep(holding, mayGrow));
+    boolean worked = use(state -> state.housekeep(holding));
     removals.removed(live.finishedCompaction(holding));
     return worked;
   }
@@ -608,6 +611,7 @@ public final class Store implements StateMachine, Reader {
       next.close();
       throw new BadSnapshotException("the snapshot cannot be made the live database", e);
     }
+    next.database().inlineValues().allow(inlining);
     live = next;
     changeListener.changed(null, next.meta().revision());
     leaseListener.replaced();

@@ -76,6 +76,7 @@ final class Life implements ReplicaEvents {
       throw e;
     }
     sabotaged = new CheckedReads(world.sabotage().replica(replica), store, world.invariants());
+    store.inlineValues(true);
     front = new SimServer(sabotaged, store, this::answer);
     lessor = world.leasing() == null ? null : new SimLessor(world, machine, this, sabotaged, store);
     watches = world.watching() == null ? null : new Watches(store, Watching.LIMITS);

@@ -93,7 +93,7 @@ class InlineValuesTest {
 
   private Store open() {
     var opened = Store.open(directory, StoreConfig.simulated());
-    opened.allowGrowth(true);
+    opened.inlineValues(true);
     return opened;
   }
 
@@ -222,7 +222,7 @@ class InlineValuesTest {
   @Test
   void oneReadConvertsAllKeysIfThereIsRoom() throws RocksDBException {
     var random = fillAsEarlierRelease();
-    store.allowGrowth(false);
+    store.inlineValues(false);
     feed.read(Feed.range("k500", ""));
     finishHousekeeping();
     assertEquals(0, visitEarlierRelease(random));

@@ -70,6 +70,11 @@ public final class ReadPool implements AutoCloseable {
     return execute(effort.ordinal(), task);
   }
 
+  /** Counts a read that another thread has made for the owner. */
+  public void charge(long nanos) {
+    usage.charge(nanos);
+  }
+
   private boolean offer(int group, Runnable task) {
     return lanes.get(group).hasRoom(queue) && execute(group, task);
   }

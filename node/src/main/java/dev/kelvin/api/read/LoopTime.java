@@ -1,9 +1,11 @@
 package dev.kelvin.api.read;
 
+import dev.kelvin.api.call.ReadPool;
 import dev.kelvin.store.model.Outcome;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -41,11 +43,11 @@ final class LoopTime {
   }
 
   /** Returns the result of a read, or null if this thread has spent half of its time on reads. */
-  static @Nullable Outcome spend(Supplier<@Nullable Outcome> read) {
-    return OF_THREAD.get().run(read);
+  static @Nullable Outcome spend(ReadPool owner, Supplier<@Nullable Outcome> read) {
+    return OF_THREAD.get().run(read, owner::charge);
   }
 
-  @Nullable Outcome run(Supplier<@Nullable Outcome> read) {
+  @Nullable Outcome run(Supplier<@Nullable Outcome> read, LongConsumer charge) {
     long nowNanos = clockNanos.getAsLong();
     creditNanos = Math.min(BURST_NANOS, creditNanos + (nowNanos - creditedAtNanos) / 2);
     creditedAtNanos = nowNanos;
@@ -56,6 +58,7 @@ final class LoopTime {
     var outcome = read.get();
     long tookNanos = cpuNanos.getAsLong() - beginNanos;
     creditNanos -= tookNanos > BURST_NANOS ? PENALTY * tookNanos : tookNanos;
+    charge.accept(tookNanos);
     return outcome;
   }
 }

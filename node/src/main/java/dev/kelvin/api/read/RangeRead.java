@@ -66,7 +66,7 @@ public final class RangeRead {
     var member = context.node.member();
     if (member.isEmpty()) {
       exchange.refuse(ApiError.STOPPED);
-    } else if (!(lookup(member.get().reader(), request)
+    } else if (!(lookup(context, member.get().reader(), request)
         instanceof Outcome.Done(RangeResponse found))) {
       new RangeRead(context, request, () -> 0, Pool.RESPONSES, exchange).start();
     } else if (isFree(found, exchange.unread())) {
@@ -76,10 +76,10 @@ public final class RangeRead {
     }
   }
 
-  private static @Nullable Outcome lookup(Reader reader, RangeRequest request) {
+  private static @Nullable Outcome lookup(Context context, Reader reader, RangeRequest request) {
     return request.getRangeEnd().isEmpty()
         ? reader.lookup(request)
-        : LoopTime.spend(() -> reader.lookup(request));
+        : LoopTime.spend(context.threads, () -> reader.lookup(request));
   }
 
   /** Whether a request asks for one key, or for one place in the queue of a lock or an election. */

@@ -47,7 +47,7 @@ public final class TxnRead {
     }
     var reader = member.get().reader();
     var read = new TxnRead(context, exchange, otherwise);
-    var found = LoopTime.spend(() -> reader.txn(txn, ReadBudget.EVENT_LOOP));
+    var found = LoopTime.spend(context.threads(), () -> reader.txn(txn, ReadBudget.EVENT_LOOP));
     if (found != null || !ReadOnlyTxn.all(txn, range -> range.getRangeEnd().isEmpty())) {
       read.answer(found);
     } else if (!context.threads().offer(Effort.BRIEF, () -> read.onThread(reader, txn))) {

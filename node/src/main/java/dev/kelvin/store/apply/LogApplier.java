@@ -372,7 +372,7 @@ final class LogApplier {
           if (version.deleted()) {
             rows.delete(RowFormat.now(event.key()));
           } else {
-            rows.put(RowFormat.now(event.key()), RowFormat.nowValue(version));
+            rows.put(RowFormat.now(event.key()), database.inlineValues().row(version));
           }
           batch.move(event.key(), leaseOf.applyAsLong(event), version.lease());
         }

@@ -395,16 +395,16 @@ public final class OpenStore {
     return done < removable(now, holding) ? done : Math.max(done, now.compact());
   }
 
-  public boolean hasHousekeeping(boolean holding, boolean mayGrow) {
+  public boolean hasHousekeeping(boolean holding) {
     return housekeeping.done() < removable(meta, holding)
         || countsDue()
         || database.flushDue()
-        || (mayGrow && database.inlineValues().due());
+        || database.inlineValues().due();
   }
 
-  public boolean housekeep(boolean holding, boolean mayGrow) {
+  public boolean housekeep(boolean holding) {
     if (!tidying.tryLock()) {
-      return hasHousekeeping(holding, mayGrow);
+      return hasHousekeeping(holding);
     }
     try {
       if (database.flushDue()) {
@@ -414,7 +414,7 @@ public final class OpenStore {
       long compact = removable(meta, holding);
       if (housekeeping.done() < compact) {
         housekeeping.piece(compact);
-      } else if (mayGrow && database.inlineValues().due()) {
+      } else if (database.inlineValues().due()) {
         database.inlineValues().piece();
       } else {
         return false;

@@ -1,6 +1,7 @@
 package dev.kelvin.store.apply;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.store.apply.WriteTxn.LargeCommandException;
 import dev.kelvin.store.model.Version;
 import dev.kelvin.store.rocks.RowBatch;
 import dev.kelvin.store.rocks.RowFormat;
@@ -102,7 +103,7 @@ final class Overlay extends WriteTxn {
         deleted.add(key);
       }
     } else {
-      rows.put(row, RowFormat.nowValue(version));
+      rows.put(row, database.inlineValues().row(version));
       if (previous == null) {
         created.add(key);
         gaps.created(row, version.mod());

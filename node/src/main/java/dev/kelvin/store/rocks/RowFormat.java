@@ -158,8 +158,14 @@ public final class RowFormat {
     return UnsafeByteOperations.unsafeWrap(row, 1, row.length - 1);
   }
 
+  /** Returns the row of a newest version, without its value. */
   public static byte[] nowValue(Version version) {
-    var inline = version.valueBytes() <= INLINE_BYTES ? version.value() : ByteString.EMPTY;
+    return nowValue(version, false);
+  }
+
+  public static byte[] nowValue(Version version, boolean withSmallValue) {
+    var inline =
+        withSmallValue && version.valueBytes() <= INLINE_BYTES ? version.value() : ByteString.EMPTY;
     var row = new byte[NOW_LENGTH + inline.size()];
     inline.copyTo(row, NOW_LENGTH);
     LONG.set(row, 0, version.mod());

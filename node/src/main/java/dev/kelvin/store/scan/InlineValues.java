@@ -9,9 +9,10 @@ import java.util.ArrayList;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Copies small values into the rows of newest versions that an earlier release has written without
- * them. A read that meets such a row starts one pass over all keys. So nothing about the pass is
- * stored, and it does not matter which releases have had the store in between.
+ * Keeps small values in the rows of newest versions, while that is allowed. A row is right with its
+ * value and without. A read that meets one without starts a pass over all keys, which adds the
+ * values. So nothing about the pass is stored, and it does not matter which releases have had the
+ * store in between.
  */
 @NullMarked
 public final class InlineValues {
@@ -23,11 +24,21 @@ public final class InlineValues {
   private static final int PIECE_KEY_BYTES = 1 << 20;
 
   private final CachedDatabase database;
+  private volatile boolean allowed;
   private volatile boolean due;
   private ByteString next = ByteString.EMPTY;
 
   InlineValues(CachedDatabase database) {
     this.database = database;
+  }
+
+  public void allow(boolean now) {
+    allowed = now;
+  }
+
+  /** Encodes the row of a newest version. */
+  public byte[] row(Version version) {
+    return RowFormat.nowValue(version, allowed);
   }
 
   /** Decodes the row of a newest version. Any thread. */
@@ -45,7 +56,7 @@ public final class InlineValues {
   }
 
   public boolean due() {
-    return due;
+    return due && allowed;
   }
 
   /** Does the next piece of the pass. For one thread at a time. */
@@ -81,6 +92,6 @@ public final class InlineValues {
     return new Database.Replacement(
         UnsafeByteOperations.unsafeWrap(row),
         UnsafeByteOperations.unsafeWrap(source.get(row)),
-        UnsafeByteOperations.unsafeWrap(RowFormat.nowValue(source.withValue(version))));
+        UnsafeByteOperations.unsafeWrap(RowFormat.nowValue(source.withValue(version), true)));
   }
 }

@@ -23,7 +23,8 @@ class LoopTimeTest {
             nanos += readMicros * MICROSECOND;
             readNanos += readMicros * MICROSECOND;
             return null;
-          });
+          },
+          took -> assertEquals(readMicros * MICROSECOND, took));
     }
     assertEquals(percent, Math.round(100.0 * readNanos / nanos));
   }
