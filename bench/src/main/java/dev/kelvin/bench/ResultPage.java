@@ -2,7 +2,7 @@ package dev.kelvin.bench;
 
 import dev.kelvin.bench.cluster.Delays;
 import dev.kelvin.bench.report.Machine;
-import dev.kelvin.bench.report.Verdicts;
+import dev.kelvin.bench.report.Report;
 import dev.kelvin.commandline.Given;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param given the options of the comparison
  * @param versions the programs that were measured
  */
-record ResultPage(Given given, Delays delays, String versions, Verdicts verdicts) {
+record ResultPage(Given given, Delays delays, String versions, Report report) {
   /** Puts the results into their section of a page, and their plot into a folder beside it. */
   void update(Path file) throws IOException {
     var page = Files.exists(file) ? Files.readString(file) : "# Kelvin beside etcd\n";
@@ -37,19 +37,23 @@ record ResultPage(Given given, Delays delays, String versions, Verdicts verdicts
             .formatted(
                 title,
                 alone.map(each -> each.description).orElseGet(this::description),
-                verdicts.compared() ? plot(file, title) : "",
-                verdicts.results().markdown(),
+                plot(file, title),
+                report.markdown(),
                 given,
                 conditions(page));
     Files.writeString(file, withSection(page, section));
   }
 
-  /** Writes the plot, and returns the paragraph that shows it. */
+  /** Writes the plot, and returns the paragraph that shows it; nothing if there is no plot. */
   private String plot(Path page, String title) throws IOException {
+    var svg = report.svg();
+    if (svg.isEmpty()) {
+      return "";
+    }
     var plot =
         "plots/" + title.toLowerCase(Locale.ROOT).replace("'", "").replaceAll("\\W+", "-") + ".svg";
     Files.createDirectories(page.resolveSibling("plots"));
-    Files.writeString(page.resolveSibling(plot), verdicts.plot().svg());
+    Files.writeString(page.resolveSibling(plot), svg.get());
     return "![The ratios of the table](" + plot + ")\n\n";
   }
 

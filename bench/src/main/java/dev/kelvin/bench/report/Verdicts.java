@@ -1,12 +1,13 @@
 package dev.kelvin.bench.report;
 
 import java.math.BigDecimal;
+import java.util.Optional;
 
 /**
  * The table of a comparison. It has the numbers of both systems, and the target that Kelvin has to
  * meet.
  */
-public final class Verdicts {
+public final class Verdicts implements Report {
   private final Table table = new Table("what", "etcd", "Kelvin", "ratio", "target", "holds");
   private final Table results = new Table("what", "etcd", "Kelvin", "ratio");
   private final Table ofKelvin = new Table("what", "Kelvin");
@@ -50,16 +51,26 @@ public final class Verdicts {
     return compared ? results : ofKelvin;
   }
 
-  /** Whether etcd has any number. */
-  public boolean compared() {
-    return compared;
-  }
-
   public Plot plot() {
     return plot;
   }
 
-  /** How many targets do not hold. */
+  @Override
+  public String text() {
+    return table().text();
+  }
+
+  @Override
+  public String markdown() {
+    return results().markdown();
+  }
+
+  @Override
+  public Optional<String> svg() {
+    return compared ? Optional.of(plot().svg()) : Optional.empty();
+  }
+
+  @Override
   public int missed() {
     return missed;
   }
