@@ -18,6 +18,7 @@ import java.util.Optional;
 public final class KelvinCluster extends LocalCluster {
   private final Path launcher;
   private List<String> cacheEndpoints = List.of();
+  private List<String> jsonEndpoints = List.of();
   private Duration slowestEmptyStart = Duration.ZERO;
   private double emptyStartCpuSeconds;
 
@@ -31,8 +32,23 @@ public final class KelvinCluster extends LocalCluster {
    * of a node.
    */
   public KelvinCluster withCacheProtocol() {
-    cacheEndpoints = nodes.stream().map(node -> "127.0.0.1:" + FreePorts.take()).toList();
+    cacheEndpoints = freeEndpoints();
     return this;
+  }
+
+  /** Enables JSON lines in the same way. */
+  public KelvinCluster withJsonLines() {
+    jsonEndpoints = freeEndpoints();
+    return this;
+  }
+
+  private List<String> freeEndpoints() {
+    return nodes.stream().map(node -> "127.0.0.1:" + FreePorts.take()).toList();
+  }
+
+  /** The addresses of the nodes' ports for JSON lines. */
+  public List<String> jsonEndpoints() {
+    return jsonEndpoints;
   }
 
   /** The addresses of the nodes' cache ports. */
@@ -51,6 +67,11 @@ public final class KelvinCluster extends LocalCluster {
   /** The path of {@code bin/kelvin} in a checkout. */
   public static Path launcher(Path checkout) {
     return checkout.resolve("bin").resolve("kelvin");
+  }
+
+  /** The program that runs the nodes, and is also the command line. */
+  public Path launcher() {
+    return launcher;
   }
 
   private static Path jar() {
@@ -127,7 +148,10 @@ public final class KelvinCluster extends LocalCluster {
   private void start(int i, String... options) {
     var all = new ArrayList<>(List.of(options));
     if (!cacheEndpoints.isEmpty()) {
-      all.addAll(List.of("--listen-cache", cacheEndpoints.get(i)));
+      all.addAll(List.of("--listen-cache", cacheEndpoints.get(i), "--cache-user", Root.NAME));
+    }
+    if (!jsonEndpoints.isEmpty()) {
+      all.addAll(List.of("--listen-json", jsonEndpoints.get(i)));
     }
     launch(i, all);
   }

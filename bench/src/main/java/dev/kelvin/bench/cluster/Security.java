@@ -37,4 +37,15 @@ public record Security(
       throw new IOException("cannot make certificates: " + e.getMessage(), e);
     }
   }
+
+  /** The same for clients that have a password, and show no certificate. */
+  public Security withoutClientCertificates() throws IOException {
+    var authority = "--cacert=";
+    var trust = clientOptions.stream().filter(option -> option.startsWith(authority)).toList();
+    var file = Path.of(trust.getFirst().substring(authority.length()));
+    return new Security(
+        serverOptions.stream().filter(option -> !option.startsWith("--trusted-ca-file=")).toList(),
+        trust,
+        Optional.of(ClientTls.of(Optional.of(file), Optional.empty())));
+  }
 }

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 
 /**
  * gRPC connections that are spread evenly over endpoints. They share two event loops, which also
@@ -32,6 +33,7 @@ public final class Connections implements AutoCloseable {
   private final EventLoopGroup loops =
       new NioEventLoopGroup(EVENT_LOOPS, new DefaultThreadFactory("bench-io", true));
   private final List<ManagedChannel> channels = new ArrayList<>();
+  private final IntFunction<ManagedChannel> opener;
 
   /**
    * @param count the number of connections; at least one
@@ -39,9 +41,15 @@ public final class Connections implements AutoCloseable {
    * @param token the token of a user; empty for none
    */
   public Connections(List<Endpoint> endpoints, int count, Optional<ClientTls> tls, String token) {
+    opener = i -> open(endpoints.get(i % endpoints.size()), tls, token);
     for (int i = 0; i < count; i++) {
-      channels.add(open(endpoints.get(i % endpoints.size()), tls, token));
+      channels.add(opener.apply(i));
     }
+  }
+
+  /** Opens another connection to the server of connection {@code i}. The caller must close it. */
+  public ManagedChannel another(int i) {
+    return opener.apply(i);
   }
 
   private ManagedChannel open(Endpoint endpoint, Optional<ClientTls> tls, String token) {

@@ -1,6 +1,7 @@
 package dev.kelvin.bench.scenario;
 
 import dev.kelvin.bench.cluster.LocalCluster;
+import dev.kelvin.bench.cluster.Root;
 import dev.kelvin.bench.load.Connections;
 import dev.kelvin.bench.load.Load;
 import dev.kelvin.bench.load.Op;
@@ -8,10 +9,8 @@ import dev.kelvin.bench.load.PacedPuts;
 import dev.kelvin.bench.load.Pause;
 import dev.kelvin.bench.report.Table;
 import dev.kelvin.bench.report.Verdicts;
-import dev.kelvin.proto.etcdserverpb.AuthEnableRequest;
 import dev.kelvin.proto.etcdserverpb.AuthGrpc;
 import dev.kelvin.proto.etcdserverpb.AuthUserAddRequest;
-import dev.kelvin.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.kelvin.proto.etcdserverpb.AuthenticateRequest;
 import dev.kelvin.proto.etcdserverpb.AuthenticateResponse;
 import io.grpc.Status;
@@ -51,7 +50,6 @@ public final class Logins {
       new Load.Plan(
           Op.PUT, 10_000, 16, 16, 64, 0, Duration.ofSeconds(5), Duration.ofMillis(1), List.of());
   private static final Duration MEASURE = Duration.ofSeconds(5);
-  private static final String ROOT = "root";
   private static final String PASSWORD = "secret";
   private static final String UNANSWERED = Status.Code.DEADLINE_EXCEEDED.name();
 
@@ -118,13 +116,10 @@ public final class Logins {
   private String enableAuth(LocalCluster cluster) {
     try (var connections = cluster.connect(1)) {
       var auth = AuthGrpc.newBlockingStub(connections.get(0));
-      addUser(auth, ROOT);
       for (int i = 0; i < users; i++) {
         addUser(auth, name(i));
       }
-      auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser(ROOT).setRole(ROOT).build());
-      auth.authEnable(AuthEnableRequest.getDefaultInstance());
-      return auth.authenticate(credentials(ROOT)).getToken();
+      return Root.enableAuth(auth);
     }
   }
 
