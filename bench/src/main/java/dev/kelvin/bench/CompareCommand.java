@@ -7,12 +7,17 @@ import dev.kelvin.bench.cluster.KelvinCluster;
 import dev.kelvin.bench.cluster.LocalCluster;
 import dev.kelvin.bench.cluster.Security;
 import dev.kelvin.bench.load.Watchers;
+import dev.kelvin.bench.operation.Workload;
 import dev.kelvin.bench.report.Machine;
+import dev.kelvin.bench.report.Report;
 import dev.kelvin.bench.report.Verdicts;
 import dev.kelvin.bench.scenario.Churn;
 import dev.kelvin.bench.scenario.Comparison;
+import dev.kelvin.bench.scenario.Copies;
 import dev.kelvin.bench.scenario.EtcdBenchmark;
+import dev.kelvin.bench.scenario.Everyday;
 import dev.kelvin.bench.scenario.Founding;
+import dev.kelvin.bench.scenario.Interfaces;
 import dev.kelvin.bench.scenario.KubernetesObjects;
 import dev.kelvin.bench.scenario.LargeKubernetes;
 import dev.kelvin.bench.scenario.LargeRequests;
@@ -21,6 +26,7 @@ import dev.kelvin.bench.scenario.LargeValues;
 import dev.kelvin.bench.scenario.Logins;
 import dev.kelvin.bench.scenario.Million;
 import dev.kelvin.bench.scenario.Mirror;
+import dev.kelvin.bench.scenario.PeakMemory;
 import dev.kelvin.bench.scenario.Pipelined;
 import dev.kelvin.bench.scenario.PodLists;
 import dev.kelvin.bench.scenario.Standing;
@@ -30,6 +36,7 @@ import dev.kelvin.bench.scenario.Zones;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
+import dev.kelvin.commandline.UsageException;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -38,7 +45,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 
 /**
  * The command {@code compare}. It puts the same load on three etcd nodes and three Kelvin nodes,
@@ -74,6 +85,13 @@ final class CompareCommand {
                   "--sync-delay", "MILLISECONDS", "0", "Added to each fsync. Needs strace."),
               Option.flag("--million", "Also a million keys of 64 B + 1 KiB."),
               Option.flag("--large", "Also requests that touch a million keys."),
+              Section.EVERYDAY.option(),
+              Section.INTERFACES.option(),
+              Option.value("--rows", "REGEX", "Of these two, only the rows whose names have it."),
+              Section.COPIES.option(),
+              Section.PEAK_MEMORY.option(),
+              Option.value(
+                  "--scale", "FACTOR", "1", "Shrinks the data and the work of these four."),
               Section.LARGE_KUBERNETES.option(),
               Section.POD_LISTS.option(),
               Section.LARGE_STORE.option(),
@@ -100,6 +118,10 @@ final class CompareCommand {
                   "DIR",
                   "Where the data go while it runs, on a real disk. Default: bench/target."),
               Option.flag("--require", "Exit with 1 where a target does not hold."));
+
+  /** These take {@code --scale}. With TLS, their clients have a user in place of a certificate. */
+  private static final Set<Section> WIDE =
+      EnumSet.of(Section.EVERYDAY, Section.INTERFACES, Section.COPIES, Section.PEAK_MEMORY);
 
   private final Given given;
   private final PrintWriter out;
@@ -130,6 +152,9 @@ final class CompareCommand {
     if (alone == Section.LISTS && EtcdCluster.program(Mirror.PROGRAM).isEmpty()) {
       return refuse("no `etcdctl` on the PATH: install it, for its make-mirror");
     }
+    if (alone == Section.INTERFACES && EtcdCluster.program(Mirror.PROGRAM).isEmpty()) {
+      return refuse("no `etcdctl` on the PATH: install it, to compare the command line with it");
+    }
     if (alone == Section.API_SERVER && EtcdCluster.program(ApiServer.PROGRAM).isEmpty()) {
       return refuse("no `kube-apiserver` on the PATH: install that of Kubernetes 1.37 or later");
     }
@@ -139,6 +164,15 @@ final class CompareCommand {
     }
     if (alone == Section.LARGE_STORE && (given.flag("--tls") || !delays.equals(Delays.NONE))) {
       return refuse("--only-large-store goes without --tls, --round-trip and --sync-delay");
+    }
+    if (alone == Section.COPIES && (given.flag("--tls") || !delays.equals(Delays.NONE))) {
+      return refuse("--only-copies goes without --tls, --round-trip and --sync-delay");
+    }
+    if (given.has("--scale") && !WIDE.contains(alone)) {
+      return refuse("--scale is for --only-everyday, -interfaces, -copies and -peak-memory");
+    }
+    if (given.has("--rows") && alone != Section.EVERYDAY && alone != Section.INTERFACES) {
+      return refuse("--rows is for --only-everyday and --only-interfaces");
     }
     var checkout = KelvinCluster.checkout();
     if (checkout.isEmpty()) {
@@ -154,10 +188,10 @@ final class CompareCommand {
     var cleaner = new Thread(() -> cleanUp(data), "bench-cleaner");
     Runtime.getRuntime().addShutdownHook(cleaner);
     try {
-      var verdicts = compare(etcd.get(), KelvinCluster.launcher(checkout.get()), data);
+      var report = compare(etcd.get(), KelvinCluster.launcher(checkout.get()), data);
       out.print(deaths().stripLeading());
       out.flush();
-      return given.flag("--require") && verdicts.missed() > 0 ? 1 : 0;
+      return given.flag("--require") && report.missed() > 0 ? 1 : 0;
     } catch (IllegalStateException | StatusRuntimeException | UncheckedIOException e) {
       return refuse(e.getMessage() + deaths());
     } finally {
@@ -191,9 +225,13 @@ final class CompareCommand {
     return words.toString();
   }
 
-  private Verdicts compare(Path etcd, Path kelvin, Path data)
+  private Report compare(Path etcd, Path kelvin, Path data)
       throws IOException, InterruptedException {
-    int rounds = Bench.atLeast(given, "--rounds", 1);
+    int rounds =
+        alone == Section.COPIES && !given.has("--rounds")
+            ? Copies.ROUNDS
+            : Bench.atLeast(given, "--rounds", 1);
+    var workload = workload(rounds);
     int gigabytes = Bench.atLeast(given, "--gigabytes", 1);
     if (alone == Section.LARGE_STORE) {
       LargeStore.requireSpace(data, gigabytes);
@@ -214,6 +252,10 @@ final class CompareCommand {
             given.integer("--etcd-kills"));
     if (given.flag("--tls")) {
       security = Security.make(Files.createDirectory(data.resolve("certificates")));
+      security = WIDE.contains(alone) ? security.withoutClientCertificates() : security;
+    }
+    if (alone == Section.EVERYDAY) {
+      Everyday.rehearse(found(new EtcdCluster(etcd, data.resolve("etcd-rehearsal"))), workload);
     }
     var first = found(new EtcdCluster(etcd, data.resolve("etcd")));
     var second = found(new KelvinCluster(kelvin, data.resolve("kelvin")));
@@ -231,8 +273,23 @@ final class CompareCommand {
     if (alone == Section.POD_LISTS) {
       PodLists.run(first, second, rounds, verdicts, out);
     }
+    if (alone == Section.PEAK_MEMORY) {
+      PeakMemory.run(first, second, workload, verdicts, out);
+    }
+    Report report =
+        alone == Section.EVERYDAY ? Everyday.run(first, second, workload, out) : verdicts;
     first.close();
     second.close();
+    if (alone == Section.INTERFACES) {
+      var kelvins = new KelvinCluster(kelvin, data.resolve("kelvin-interfaces"));
+      var etcdctl = EtcdCluster.program(Mirror.PROGRAM).orElseThrow();
+      report =
+          Interfaces.run(
+              found(kelvins.withCacheProtocol().withJsonLines()), etcdctl, workload, out);
+    }
+    if (alone == Section.COPIES) {
+      report = Copies.run(etcd, kelvin, data, workload, out);
+    }
     if (alone == Section.LARGE_STORE) {
       try (var store = new LargeStore(kelvin, data, gigabytes, verdicts, out)) {
         store.run();
@@ -343,12 +400,24 @@ final class CompareCommand {
           out);
     }
     out.println(given.flag("--tls") ? "\nwith TLS:" : "");
-    out.print(verdicts.table().text());
+    out.print(report.text());
     out.flush();
     if (given.has("--markdown")) {
-      new ResultPage(given, delays, versions, verdicts).update(Path.of(given.text("--markdown")));
+      new ResultPage(given, delays, versions, report).update(Path.of(given.text("--markdown")));
     }
-    return verdicts;
+    return report;
+  }
+
+  private Workload workload(int rounds) {
+    double scale = given.decimal("--scale");
+    if (scale <= 0 || scale > 1) {
+      throw new UsageException("--scale: must be above 0 and at most 1");
+    }
+    try {
+      return new Workload(rounds, scale, Pattern.compile(given.text("--rows")));
+    } catch (PatternSyntaxException e) {
+      throw new UsageException("--rows: " + e.getDescription());
+    }
   }
 
   private <C extends LocalCluster> C found(C cluster) {

@@ -1,14 +1,18 @@
 package dev.kelvin.bench;
 
 import dev.kelvin.bench.scenario.Churn;
+import dev.kelvin.bench.scenario.Copies;
 import dev.kelvin.bench.scenario.EtcdBenchmark;
+import dev.kelvin.bench.scenario.Everyday;
 import dev.kelvin.bench.scenario.Founding;
+import dev.kelvin.bench.scenario.Interfaces;
 import dev.kelvin.bench.scenario.KubernetesObjects;
 import dev.kelvin.bench.scenario.LargeKubernetes;
 import dev.kelvin.bench.scenario.LargeRequests;
 import dev.kelvin.bench.scenario.LargeStore;
 import dev.kelvin.bench.scenario.LargeValues;
 import dev.kelvin.bench.scenario.Logins;
+import dev.kelvin.bench.scenario.PeakMemory;
 import dev.kelvin.bench.scenario.PodLists;
 import dev.kelvin.bench.scenario.TenMillion;
 import dev.kelvin.bench.scenario.WholeLists;
@@ -21,6 +25,10 @@ import java.util.Optional;
 
 /** A measurement that runs alone, and has a section of its own in the page of results. */
 enum Section {
+  EVERYDAY("--only-everyday", "Everyday operations", Everyday.DESCRIPTION),
+  INTERFACES("--only-interfaces", "Kelvin's own interfaces", Interfaces.DESCRIPTION),
+  COPIES("--only-copies", "Copies at two sizes", Copies.DESCRIPTION),
+  PEAK_MEMORY("--only-peak-memory", "Peak memory", PeakMemory.DESCRIPTION),
   LARGE_KUBERNETES(
       "--only-large-kubernetes",
       "The load of a large Kubernetes cluster",
