@@ -15,6 +15,7 @@ import dev.kelvin.datadir.StartException;
 import dev.kelvin.datadir.Storage;
 import dev.kelvin.lease.LeaseClient;
 import dev.kelvin.lease.LeaseForwarder;
+import dev.kelvin.lease.LeaseLink;
 import dev.kelvin.lease.Lessor;
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.log.FileDisk;
@@ -50,6 +51,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.util.HashMap;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
@@ -280,12 +282,21 @@ public final class RaftGroup implements AutoCloseable {
             loops,
             leaderTasks,
             Math.toIntExact(2 * electionMillis));
+    var leaseLink =
+        new LeaseLink(
+            identity.memberId(),
+            ThreadLocalRandom.current().nextLong(),
+            transport,
+            lessor::ask,
+            leaseClient,
+            clock);
+    replica.listenForLeases(message -> leaderTasks.execute(() -> leaseLink.receive(message)));
     var leases =
         new LeaseForwarder(
             identity.memberId(),
             replica,
             lessor,
-            leaseClient,
+            leaseLink,
             leaderTasks,
             clock,
             replicaConfig.requestTimeoutTicks() * ReplicationSettings.TICK.toMillis());

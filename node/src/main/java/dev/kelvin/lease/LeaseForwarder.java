@@ -37,6 +37,9 @@ public final class LeaseForwarder implements LeaseTimes {
   /** Sends queries to another member. The answer arrives on the executor of this class. */
   public interface Others {
     void ask(long leader, List<LeaseQuery> asked, Lessor.Answer answer);
+
+    /** Called with each {@link LeaseForwarder#step}. */
+    default void step() {}
   }
 
   private record Waiting(
@@ -141,6 +144,7 @@ public final class LeaseForwarder implements LeaseTimes {
   /** Called on the executor. */
   public void step() {
     lessor.step();
+    others.step();
     pausing = false;
     gather();
     wanted = !waiting.isEmpty();

@@ -6,6 +6,8 @@ import dev.kelvin.peer.PeerMessage.ExposureRequest;
 import dev.kelvin.peer.PeerMessage.ExposureResponse;
 import dev.kelvin.peer.PeerMessage.Forward;
 import dev.kelvin.peer.PeerMessage.ForwardRefused;
+import dev.kelvin.peer.PeerMessage.LeaseRequest;
+import dev.kelvin.peer.PeerMessage.LeaseResponse;
 import dev.kelvin.peer.PeerMessage.Reason;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntryKind;
@@ -24,6 +26,7 @@ import dev.kelvin.raft.Message.VoteRequest;
 import dev.kelvin.raft.Message.VoteResponse;
 import dev.kelvin.raft.SnapshotMeta;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 
@@ -37,7 +40,7 @@ public final class MessageCodec {
   /** The formats that this build reads and writes. Two nodes use the newest one that both know. */
   public static final int MIN_VERSION = 1;
 
-  public static final int MAX_VERSION = 4;
+  public static final int MAX_VERSION = 5;
 
   /** The first format that has {@link Synced}. */
   static final int SYNCED_VERSION = 2;
@@ -47,6 +50,9 @@ public final class MessageCodec {
 
   /** The first format that has {@link ExposureRequest}. */
   private static final int EXPOSURE_VERSION = 4;
+
+  /** The first format that has {@link LeaseRequest}. */
+  public static final int LEASE_VERSION = 5;
 
   private static final int VOTE_REQUEST = 1;
   private static final int VOTE_RESPONSE = 2;
@@ -63,6 +69,8 @@ public final class MessageCodec {
   private static final int FORWARD_REFUSED = 17;
   private static final int EXPOSURE_REQUEST = 18;
   private static final int EXPOSURE_RESPONSE = 19;
+  private static final int LEASE_REQUEST = 20;
+  private static final int LEASE_RESPONSE = 21;
 
   /** An upper bound for the bytes of a message without its lists. */
   private static final int SMALL = 64;
@@ -101,6 +109,8 @@ public final class MessageCodec {
         yield size;
       }
       case ForwardRefused refused -> SMALL + 8 * refused.requests().length;
+      case LeaseRequest request -> SMALL + 9 * request.leases().length;
+      case LeaseResponse response -> SMALL + 16 * response.seconds().length;
     };
   }
 
@@ -129,6 +139,7 @@ public final class MessageCodec {
     return switch (message) {
       case Consensus(Synced _) -> SYNCED_VERSION;
       case ExposureRequest _, ExposureResponse _ -> EXPOSURE_VERSION;
+      case PeerMessage.OfLeases _ -> LEASE_VERSION;
       default -> MIN_VERSION;
     };
   }
@@ -168,6 +179,14 @@ public final class MessageCodec {
           head(out, EXPOSURE_REQUEST, m.from(), m.to()).i64(m.context()).i32(m.removals());
       case ExposureResponse m ->
           head(out, EXPOSURE_RESPONSE, m.from(), m.to()).i64(m.context()).i64(m.index());
+      case LeaseRequest m -> {
+        longs(m.leases(), head(out, LEASE_REQUEST, m.from(), m.to()).i64(m.context()));
+        out.bytes(m.renewals().toByteArray());
+      }
+      case LeaseResponse m -> {
+        longs(m.seconds(), head(out, LEASE_RESPONSE, m.from(), m.to()).i64(m.context()));
+        longs(m.grantedSeconds(), out);
+      }
     }
   }
 
@@ -242,6 +261,12 @@ public final class MessageCodec {
     }
     if (type == EXPOSURE_RESPONSE) {
       return new ExposureResponse(from, to, in.i64(), in.i64());
+    }
+    if (type == LEASE_REQUEST) {
+      return new LeaseRequest(from, to, in.i64(), longs(in), BitSet.valueOf(in.bytes()));
+    }
+    if (type == LEASE_RESPONSE) {
+      return new LeaseResponse(from, to, in.i64(), longs(in), longs(in));
     }
     long term = in.i64();
     if (type == FORWARD_REFUSED) {

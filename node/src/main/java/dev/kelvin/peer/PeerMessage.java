@@ -1,5 +1,6 @@
 package dev.kelvin.peer;
 
+import java.util.BitSet;
 import java.util.List;
 
 /** A message between two nodes of a cluster. */
@@ -55,6 +56,22 @@ public sealed interface PeerMessage {
    * @param index {@link Long#MAX_VALUE} if the sender cannot tell
    */
   record ExposureResponse(long from, long to, long context, long index) implements PeerMessage {}
+
+  /** A message that is not for the replica, but for the leases. */
+  sealed interface OfLeases extends PeerMessage {}
+
+  /**
+   * Asks the leader for the time of leases.
+   *
+   * @param context repeated in the answer
+   * @param renewals the places of the leases that are to be renewed
+   */
+  record LeaseRequest(long from, long to, long context, long[] leases, BitSet renewals)
+      implements OfLeases {}
+
+  /** Has the times in the order of the request, or none if the sender cannot tell. */
+  record LeaseResponse(long from, long to, long context, long[] seconds, long[] grantedSeconds)
+      implements OfLeases {}
 
   /** The reason why a leader does not propose forwarded commands, with its code in the message. */
   enum Reason {

@@ -16,6 +16,7 @@ import dev.kelvin.store.model.StateMachine;
 import dev.kelvin.store.model.StateMachine.Snapshot;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Passes all inputs of a replica to its Raft core, and carries out the core's effects. */
 final class RaftLoop {
@@ -97,6 +98,8 @@ final class RaftLoop {
   private volatile boolean stopped;
   private volatile RaftStatus status;
   private volatile long leaderHeardTick = -1;
+
+  volatile Consumer<PeerMessage.OfLeases> leaseListener = _ -> {};
 
   RaftLoop(
       Raft raft,
@@ -488,6 +491,7 @@ final class RaftLoop {
     switch (message) {
       case Consensus(var consensus) -> raft.step(consensus);
       case Forward forward -> forwards.add(forward);
+      case PeerMessage.OfLeases ofLeases -> leaseListener.accept(ofLeases);
       case PeerMessage.ExposureRequest request -> earlyReads.asked(request);
       case PeerMessage.ExposureResponse response -> earlyReads.answered(response, now, answers);
       case ForwardRefused(long from, long to, long term, var reason, var refused) ->

@@ -8,6 +8,8 @@ import dev.kelvin.raft.Message.InstallSnapshot;
 import dev.kelvin.raft.Raft;
 import dev.kelvin.raft.RaftConfig;
 import dev.kelvin.raft.RaftStatus;
+import dev.kelvin.replica.Replica.Barrier;
+import dev.kelvin.replica.Replica.Failure;
 import dev.kelvin.store.command.CommandCodec;
 import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.command.GrowthCheck;
@@ -17,6 +19,7 @@ import dev.kelvin.store.model.Position;
 import dev.kelvin.store.model.StateMachine;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -328,6 +331,11 @@ public final class RaftReplica implements Replica, Transport.Receiver {
   /** Forbids or allows the shortcuts for three distant voters. They are allowed at first. */
   public void allowShortcuts(boolean allowed) {
     raftLoop.shortcutsAllowed = allowed;
+  }
+
+  /** Sets who gets the messages about leases. It must return at once. */
+  public void listenForLeases(Consumer<PeerMessage.OfLeases> listener) {
+    raftLoop.leaseListener = listener;
   }
 
   /** Counters of this replica since it was created. */

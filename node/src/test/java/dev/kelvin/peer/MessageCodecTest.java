@@ -26,6 +26,7 @@ import dev.kelvin.raft.Message.VoteRequest;
 import dev.kelvin.raft.Message.VoteResponse;
 import dev.kelvin.raft.SnapshotMeta;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -71,6 +72,24 @@ class MessageCodecTest {
             new PeerMessage.ExposureResponse(2, 1, -3, Long.MAX_VALUE));
     assertEquals(messages, MessageCodec.decode(MessageCodec.encode(4, messages)));
     assertEquals(List.of(), MessageCodec.decode(MessageCodec.encode(3, messages)));
+  }
+
+  @Test
+  void onlyFormat5AsksAboutLeases() {
+    var renewals = BitSet.valueOf(new long[] {0b10});
+    List<PeerMessage> messages =
+        List.of(
+            new PeerMessage.LeaseRequest(1, 2, -3, new long[] {4, -5}, renewals),
+            new PeerMessage.LeaseResponse(2, 1, -3, new long[] {6, -1}, new long[] {7, 0}));
+    var back = MessageCodec.decode(MessageCodec.encode(5, messages));
+    var request = (PeerMessage.LeaseRequest) back.getFirst();
+    assertEquals(-3, request.context());
+    assertArrayEquals(new long[] {4, -5}, request.leases());
+    assertEquals(renewals, request.renewals());
+    var response = (PeerMessage.LeaseResponse) back.getLast();
+    assertArrayEquals(new long[] {6, -1}, response.seconds());
+    assertArrayEquals(new long[] {7, 0}, response.grantedSeconds());
+    assertEquals(List.of(), MessageCodec.decode(MessageCodec.encode(4, messages)));
   }
 
   private static List<PeerMessage> withoutArrays(List<PeerMessage> messages) {
@@ -173,6 +192,6 @@ class MessageCodecTest {
         assertThrows(
             MalformedMessageException.class,
             () -> MessageCodec.decode(ByteString.fromHex("090102")));
-    assertEquals("peer message format 9, this build reads up to 4", e.getMessage());
+    assertEquals("peer message format 9, this build reads up to 5", e.getMessage());
   }
 }

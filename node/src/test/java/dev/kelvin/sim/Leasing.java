@@ -79,7 +79,7 @@ final class Leasing {
     return lost;
   }
 
-  /** Calls to a leader that had several queries. */
+  /** Messages to a leader that had several queries. */
   int batches() {
     return batches;
   }

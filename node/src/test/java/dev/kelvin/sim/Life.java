@@ -7,6 +7,7 @@ import dev.kelvin.checker.Violation;
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.log.FatalLogException;
 import dev.kelvin.memory.Plans;
+import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.Message.InstallSnapshot;
 import dev.kelvin.raft.RaftConfig;
 import dev.kelvin.raft.SnapshotMeta;
@@ -44,6 +45,7 @@ final class Life implements ReplicaEvents {
   final RaftReplica replica;
   private final Replica sabotaged;
   private final SimServer front;
+  private final Transport transport;
 
   /** Null where nobody holds leases. */
   private final SimLessor lessor;
@@ -67,6 +69,7 @@ final class Life implements ReplicaEvents {
     this.machine = machine;
     this.member = machine.member();
     this.timing = timing;
+    transport = world.sabotage().transport(member, new SimTransport(world, machine, this));
     log = volume.openLog();
     store = volume.openStore(machine.codec());
     try {
@@ -78,7 +81,13 @@ final class Life implements ReplicaEvents {
     sabotaged = new CheckedReads(world.sabotage().replica(replica), store, world.invariants());
     store.inlineValues(true);
     front = new SimServer(sabotaged, store, this::answer);
-    lessor = world.leasing() == null ? null : new SimLessor(world, machine, this, sabotaged, store);
+    lessor =
+        world.leasing() == null
+            ? null
+            : new SimLessor(world, machine, this, sabotaged, store, transport);
+    if (lessor != null) {
+      replica.listenForLeases(lessor::receive);
+    }
     watches = world.watching() == null ? null : new Watches(store, Watching.LIMITS);
     loops = new ArrayList<>();
     loops.add(loop(this::raftStep, 50, 0));
@@ -107,7 +116,7 @@ final class Life implements ReplicaEvents {
         new RaftConfig(member, 100, 10, 1024, 8, 8 << 10, 1 << 20, 1 << 20),
         log,
         new Witness(own, world.invariants(), machine.name()),
-        world.sabotage().transport(member, new SimTransport(world, machine, this)),
+        transport,
         machine.codec(),
         this,
         random);

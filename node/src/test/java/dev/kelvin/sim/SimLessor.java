@@ -1,9 +1,12 @@
 package dev.kelvin.sim;
 
 import dev.kelvin.lease.LeaseForwarder;
+import dev.kelvin.lease.LeaseLink;
 import dev.kelvin.lease.LeaseQuery;
 import dev.kelvin.lease.LeaseTimes;
 import dev.kelvin.lease.Lessor;
+import dev.kelvin.peer.PeerMessage;
+import dev.kelvin.peer.Transport;
 import dev.kelvin.replica.Replica;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.model.LeaseChange;
@@ -24,6 +27,7 @@ final class SimLessor implements LeaseListener {
   private final SimNode machine;
   private final Life life;
   private final Lessor lessor;
+  private final LeaseLink link;
   private final LeaseForwarder forwarder;
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private boolean running;
@@ -31,17 +35,26 @@ final class SimLessor implements LeaseListener {
   /** Milliseconds by the machine's clock, which goes on while the process is paused. */
   private long clock;
 
-  SimLessor(World world, SimNode machine, Life life, Replica replica, Store store) {
+  SimLessor(
+      World world, SimNode machine, Life life, Replica replica, Store store, Transport transport) {
     this.world = world;
     this.machine = machine;
     this.life = life;
     lessor = new Lessor(replica, store, this::execute, () -> clock, ELECTION_MILLIS);
+    link =
+        new LeaseLink(
+            machine.member(),
+            world.scheduler().now(),
+            transport,
+            this::answer,
+            this::call,
+            () -> clock);
     forwarder =
         new LeaseForwarder(
             machine.member(),
             replica,
             lessor,
-            this::call,
+            link,
             this::execute,
             () -> clock,
             7 * ELECTION_MILLIS);
@@ -70,9 +83,17 @@ final class SimLessor implements LeaseListener {
     forwarder.ask(ask, urgent, Runnable::run, answer);
   }
 
+  void receive(PeerMessage.OfLeases message) {
+    execute(() -> link.receive(message));
+  }
+
+  private void answer(List<LeaseQuery> asked, Lessor.Answer answer) {
+    world.leasing().called(asked.size());
+    lessor.ask(asked, answer);
+  }
+
   /** One call to the leader, which ends at its deadline as that of a real node does. */
   private void call(long leaderId, List<LeaseQuery> asked, Lessor.Answer answer) {
-    world.leasing().called(asked.size());
     var open = new AtomicBoolean(true);
     Consumer<Runnable> end =
         result -> {
