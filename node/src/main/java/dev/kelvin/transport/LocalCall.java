@@ -35,12 +35,13 @@ public interface LocalCall {
    */
   record Client(HostAndPort address, @Nullable String token, boolean requiresLeader) {}
 
-  /** The methods that take a short request without HTTP/2. */
+  /** Passes the short request of a unary method to its handler, without HTTP/2. */
   interface Direct {
-    /** Takes a full name, such as {@code etcdserverpb.KV/Put}. */
-    boolean has(String method);
-
-    /** Begins a call in a later task of the event loop. */
+    /**
+     * Begins a call in a later task of the event loop.
+     *
+     * @param method a full name, such as {@code etcdserverpb.KV/Put}
+     */
     LocalCall begin(String method, byte[] request, Client client, Executor loop, Listener listener);
   }
 

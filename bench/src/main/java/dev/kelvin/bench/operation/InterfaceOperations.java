@@ -30,6 +30,8 @@ import java.util.regex.Pattern;
 
 /** Kelvin's own interfaces, each beside another way to do the same at the same cluster. */
 public final class InterfaceOperations {
+  private static final Pattern KEY = Pattern.compile("\"key\"");
+  private static final Pattern NEXT = Pattern.compile("\"next\":\"([^\"]+)");
   private static final int CLIENTS = 12;
   private static final int SMALL_BYTES = 100;
   private static final int FOLDERS = 100;
@@ -283,12 +285,8 @@ public final class InterfaceOperations {
     add(
         "console: search among %,d keys".formatted(most.count()),
         calls.reading(6, 3, most.all().setKeysOnly(true), most.count()),
-        consoleCalls(
-            6,
-            "console/folder",
-            folder(most, ",\"search\":\"" + inLastFolder + "\""),
-            "\"key\"",
-            1));
+        calls.over(
+            clients::web, 6, 3, (web, _) -> Expect.number(search(web, most, inLastFolder), 1)));
     var hot = "{\"key\":\"%s\"}".formatted(Web.base64(HOT.key(0)));
     add(
         "console: %d versions of a key".formatted(VERSIONS),
@@ -311,6 +309,18 @@ public final class InterfaceOperations {
         count,
         3,
         (web, _) -> Expect.occurrences(web.call(method, json), text, times));
+  }
+
+  /** Returns the number of keys that all pages of a search have. */
+  private static long search(Web web, Keys keys, String text) {
+    long found = 0;
+    for (var from = ""; from != null; ) {
+      var fields = ",\"search\":\"%s\",\"from\":\"%s\"".formatted(text, from);
+      var page = web.call("console/folder", folder(keys, fields));
+      found += KEY.matcher(page).results().count();
+      from = NEXT.matcher(page).results().map(next -> next.group(1)).findAny().orElse(null);
+    }
+    return found;
   }
 
   private static void folders(Member member, Keys keys) {

@@ -159,7 +159,7 @@ public final class EtcdServer implements AutoCloseable {
         .methods()
         .forEach((name, method) -> frequent.put(LeaseGrpc.SERVICE_NAME + "/" + name, method));
     frequent.put(AuthGrpc.SERVICE_NAME + "/Authenticate", auth.methods().get("Authenticate"));
-    directCalls = DirectLocalCall.of(frequent, answers, calls);
+    directCalls = DirectLocalCall.of(context.unaryMethods(), answers, calls);
     var uploads =
         new UploadMemory(
             requests.memory(),
@@ -221,7 +221,7 @@ public final class EtcdServer implements AutoCloseable {
     return inner.start();
   }
 
-  /** Offers the most frequent calls to other servers of this node. Null before {@link #build}. */
+  /** Offers the unary methods to other servers of this node. Null before {@link #build}. */
   public LocalCall.Direct directCalls() {
     return directCalls;
   }

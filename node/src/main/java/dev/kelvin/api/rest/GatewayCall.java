@@ -107,7 +107,7 @@ final class GatewayCall implements LocalCall.Listener {
     SlowRequestTimeout.arrived(request);
     if (!memory.admit(GatewayJson.memory(body))) {
       stop(ApiError.TOO_MANY_REQUESTS);
-    } else if (body.size() <= SHORT_BYTES && direct.has(method.getFullMethodName())) {
+    } else if (body.size() <= SHORT_BYTES && !GatewayMethods.isEndless(method)) {
       translate(
           body,
           messages ->

@@ -18,6 +18,7 @@ import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -40,6 +41,7 @@ public final class ServiceContext {
   public final OpenStreams openStreams;
   public final LeaseRequests leases;
   public final LockWaiters lockWaiters;
+  private final Map<String, Call.Method> unaryMethods = new ConcurrentHashMap<>();
 
   public ServiceContext(
       Node node, RequestHandler requests, StreamSettings streams, int eventLoopCount) {
@@ -63,6 +65,12 @@ public final class ServiceContext {
       ServiceDescriptor service,
       Map<String, Call.Method> unary,
       Map<String, ServerCallHandler<byte[], byte[]>> streaming) {
+    unary.forEach((name, method) -> unaryMethods.put(service.getName() + "/" + name, method));
     return RawService.bind(service, unary, streaming, answers, eventLoops);
+  }
+
+  /** Returns the handlers of all unary methods that were bound, by their full names. */
+  public Map<String, Call.Method> unaryMethods() {
+    return Map.copyOf(unaryMethods);
   }
 }

@@ -37,6 +37,7 @@ public final class DirectLocalCall implements Exchange, LocalCall {
   private final Caller caller;
   private volatile boolean over;
   private Runnable whenLeft = () -> {};
+  private Runnable whenAbandoned = () -> {};
 
   /** Null until the response begins. */
   private @Nullable ByteBuf unsent;
@@ -77,21 +78,12 @@ public final class DirectLocalCall implements Exchange, LocalCall {
             Maps.transformEntries(
                 handlers,
                 (name, handler) -> new DirectCalls.Method(name, handler, meters.method(name))));
-    return new Direct() {
-      @Override
-      public boolean has(String name) {
-        return methods.containsKey(name);
-      }
-
-      @Override
-      public LocalCall begin(
-          String name, byte[] request, Client client, Executor loop, Listener listener) {
-        var method = Objects.requireNonNull(methods.get(name));
-        var call = new DirectLocalCall(method, client, loop, listener, answers, meters);
-        meters.begun(method.meter(), request.length);
-        loop.execute(() -> call.handle(request));
-        return call;
-      }
+    return (name, request, client, loop, listener) -> {
+      var method = Objects.requireNonNull(methods.get(name), name);
+      var call = new DirectLocalCall(method, client, loop, listener, answers, meters);
+      meters.begun(method.meter(), request.length);
+      loop.execute(() -> call.handle(request));
+      return call;
     };
   }
 
@@ -126,6 +118,11 @@ public final class DirectLocalCall implements Exchange, LocalCall {
   @Override
   public boolean gone() {
     return over;
+  }
+
+  @Override
+  public void whenAbandoned(Runnable action) {
+    whenAbandoned = action;
   }
 
   /** The gateway disconnects a client that does not read, which cancels the call. */
@@ -223,7 +220,11 @@ public final class DirectLocalCall implements Exchange, LocalCall {
   public void cancel() {
     if (!over) {
       meters.ended(method.meter(), Status.Code.CANCELLED, beginNanos);
+      boolean unanswered = unsent == null;
       release();
+      if (unanswered) {
+        whenAbandoned.run();
+      }
     }
   }
 
