@@ -51,7 +51,7 @@ public final class RowFormat {
   private static final int NOW_LENGTH = 40;
 
   /** Up to this length, a value is in the row of the newest version, too. */
-  public static final int INLINE_BYTES = 1 << 10;
+  public static final int INLINE_BYTES = 512;
 
   /** Up to 0.3.0, a row of the history ended before the length of the value. */
   private static final int HISTORY_LENGTH = 29;
