@@ -12,6 +12,7 @@ import dev.kelvin.proto.etcdserverpb.CompactionRequest;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.history.HistoryGrpc;
@@ -69,7 +70,11 @@ class MetricsIT {
     var future = Kv.range("key1").toBuilder().setRevision(1_000_000).build();
     assertThrows(StatusRuntimeException.class, () -> asked.kv().range(future));
     var read = RequestOp.newBuilder().setRequestRange(Kv.range("key2")).build();
+    var untaken =
+        RequestOp.newBuilder()
+            .setRequestPut(PutRequest.newBuilder().setKey(read.getRequestRange().getKey()));
     asked.kv().txn(TxnRequest.newBuilder().addSuccess(read).build());
+    asked.kv().txn(TxnRequest.newBuilder().addSuccess(read).addFailure(untaken).build());
     var key = ByteString.copyFromUtf8("key3");
     asked.kv().deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build());
     asked.leases().leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(60).build());

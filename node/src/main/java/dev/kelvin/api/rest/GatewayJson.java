@@ -4,6 +4,7 @@ import com.google.gson.JsonPrimitive;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
+import com.google.gson.stream.MalformedJsonException;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
@@ -72,15 +73,23 @@ final class GatewayJson {
         messages.add(message.build());
       }
     } catch (IOException | RuntimeException e) {
-      // The library adds a line with a link.
-      var reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
       var text =
           "the request is not valid JSON for %s, at %s: %s"
-              .formatted(type.getDescriptorForType().getName(), in.getPath(), reason);
+              .formatted(type.getDescriptorForType().getName(), in.getPath(), reason(e));
       throw new InvalidProtocolBufferException(
           text.substring(0, Math.min(text.length(), MAX_ERROR_CHARS)));
     }
     return messages.isEmpty() && !several ? List.of(type.getDefaultInstanceForType()) : messages;
+  }
+
+  /** The libraries write for programmers, and add a line with a link. */
+  private static String reason(Exception e) {
+    return switch (e) {
+      case MalformedJsonException _ -> "check the quotes, commas and brackets";
+      case NumberFormatException _ -> "must be a whole number that fits the field";
+      case IllegalArgumentException _ -> "must be base64";
+      default -> String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+    };
   }
 
   /** Whether another message follows. Only a lenient reader takes more than one. */

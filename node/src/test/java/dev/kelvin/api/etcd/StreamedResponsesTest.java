@@ -69,6 +69,8 @@ class StreamedResponsesTest {
   private static final int VALUE_BYTES = 10_000;
   private static final int LARGE_VALUE_BYTES = 90_000;
   private static final int MAX_REQUEST_BYTES = 100_000;
+  private static final RequestOp WRITE =
+      RequestOp.newBuilder().setRequestPut(Feed.put("written", "")).build();
   private static final int PATIENCE_SECONDS = 30;
 
   /**
@@ -245,7 +247,7 @@ class StreamedResponsesTest {
   @Test
   void transactionsReserveMemoryForTheirReadsFirst() throws Exception {
     var read = RequestOp.newBuilder().setRequestRange(largeValue());
-    var txn = TxnRequest.newBuilder().addSuccess(read).build();
+    var txn = TxnRequest.newBuilder().addSuccess(read).addFailure(WRITE).build();
     var value = ByteString.copyFrom(new byte[LARGE_VALUE_BYTES]);
     var kv = KeyValue.newBuilder().setValue(value);
     node.replica.outcome =
@@ -270,12 +272,34 @@ class StreamedResponsesTest {
   }
 
   @Test
+  void aTransactionWithoutAWriteWaitsForMemoryToo() throws Exception {
+    var read = RequestOp.newBuilder().setRequestRange(largeValue());
+    var txn = TxnRequest.newBuilder().addSuccess(read).build();
+    var idle = new ArrayList<ClientCall<?, ?>>();
+    for (int i = 0; i < fitting(2 * LARGE_VALUE_BYTES); i++) {
+      idle.add(begin(KVGrpc.getTxnMethod(), txn));
+    }
+    var waiting = KVGrpc.newFutureStub(channel()).txn(txn);
+    for (int i = 0; i < 100; i++) {
+      assertEquals(1, stub().range(RangeRequest.newBuilder().setKey(key(i)).build()).getCount());
+    }
+    assertFalse(waiting.isDone());
+    idle.getLast().cancel("as the test wants it", null);
+    var range = waiting.get(PATIENCE_SECONDS, TimeUnit.SECONDS).getResponses(0).getResponseRange();
+    assertEquals(LARGE_VALUE_BYTES, range.getKvs(0).getValue().size());
+    assertEquals(0, node.replica.proposals.get());
+  }
+
+  @Test
   void aBurstOfTransactionsWithShortResponsesReservesMemoryToo() throws Exception {
     var get = RangeRequest.newBuilder().setKey(key(0)).setSerializable(true).build();
     // The key is in memory from now on, so the transactions are measured as they arrive.
     stub().range(get);
     var txn =
-        TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestRange(get)).build();
+        TxnRequest.newBuilder()
+            .addSuccess(RequestOp.newBuilder().setRequestRange(get))
+            .addFailure(WRITE)
+            .build();
     node.replica.outcome = new Outcome.Done(TxnResponse.getDefaultInstance());
     node.replica.holdBack = true;
     var client = KVGrpc.newFutureStub(channel());

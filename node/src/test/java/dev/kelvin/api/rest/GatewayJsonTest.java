@@ -163,6 +163,20 @@ class GatewayJsonTest {
     assertTrue(refusal.getMessage().startsWith(start), refusal.getMessage());
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "{key: 1} | check the quotes, commas and brackets",
+        "{\"key\": \"!!\"} | must be base64",
+        "{\"limit\": \"x\"} | must be a whole number that fits the field"
+      })
+  void anErrorSaysWhatWouldBeRight(String json, String reason) {
+    var type = RangeRequest.getDefaultInstance();
+    var refusal = assertThrows(InvalidProtocolBufferException.class, () -> read(json, type, false));
+    assertTrue(refusal.getMessage().endsWith(reason), refusal.getMessage());
+  }
+
   @Test
   void anErrorRepeatsLittleOfALongRequest() {
     var json = "{\"ID\": \"" + "x".repeat(1 << 20) + "\"}";
