@@ -17,6 +17,7 @@ import dev.kelvin.tls.ClientTls;
 import io.grpc.Channel;
 import io.grpc.Metadata;
 import io.grpc.StatusException;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
@@ -77,20 +78,29 @@ final class TrainingEveryday {
             this::json,
             this::connect,
             this::scrape)) {
-      clients.add(
-          () -> {
-            int number = 0;
-            while (System.nanoTime() - endNanos < 0) {
-              turn.take(number++);
-            }
-            return number;
-          });
+      clients.add(() -> repeat(turn, endNanos));
     }
     try (var threads = Executors.newCachedThreadPool()) {
       for (var result : threads.invokeAll(clients)) {
         result.get();
       }
     }
+  }
+
+  /** Returns how many turns have succeeded. On a full machine, some calls time out. */
+  private static int repeat(Turn turn, long endNanos) throws Exception {
+    int succeeded = 0;
+    for (int number = 0; succeeded == 0 || System.nanoTime() - endNanos < 0; number++) {
+      try {
+        turn.take(number);
+        succeeded++;
+      } catch (IOException | StatusException | StatusRuntimeException e) {
+        if (succeeded == 0 && System.nanoTime() - endNanos >= 0) {
+          throw e;
+        }
+      }
+    }
+    return succeeded;
   }
 
   private long grant() {
