@@ -5,6 +5,7 @@ import dev.kelvin.raft.Entry;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.Position;
 import dev.kelvin.store.model.StateMachine;
+import dev.kelvin.store.model.StoreMeter;
 import dev.kelvin.trace.RequestLog;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
@@ -15,6 +16,7 @@ final class MeteredStateMachine implements StateMachine {
   private static final double NANOS_PER_MILLI = 1e6;
 
   private final StateMachine stateMachine;
+  private final StoreMeter removal;
 
   // The buckets are etcd's, except for flushes and checkpoints, which etcd does not have.
   private final Histogram applies = Histogram.exponential(0.001, 2, 14);
@@ -29,8 +31,12 @@ final class MeteredStateMachine implements StateMachine {
   /** Nanoseconds that the current removal has taken so far. Used by one thread. */
   private long tidying;
 
-  MeteredStateMachine(StateMachine stateMachine) {
+  /**
+   * @param removal tells the removal of compacted data from other housekeeping
+   */
+  MeteredStateMachine(StateMachine stateMachine, StoreMeter removal) {
     this.stateMachine = stateMachine;
+    this.removal = removal;
   }
 
   /** The time of each batch, in seconds. */
@@ -118,12 +124,14 @@ final class MeteredStateMachine implements StateMachine {
   @Override
   public boolean housekeep() {
     long begin = System.nanoTime();
+    long pieces = removal.removedPieces();
+    long compactions = removal.removedCompactions();
     boolean worked = stateMachine.housekeep();
-    if (worked) {
+    if (removal.removedPieces() > pieces) {
       long took = System.nanoTime() - begin;
       tidyPieces.record(took / NANOS_PER_MILLI);
       tidying += took;
-      if (!stateMachine.hasHousekeeping()) {
+      if (removal.removedCompactions() > compactions) {
         tidyWholes.record(tidying / NANOS_PER_MILLI);
         tidying = 0;
         tidiedMillis = System.currentTimeMillis();

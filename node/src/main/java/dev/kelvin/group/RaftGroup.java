@@ -205,7 +205,7 @@ public final class RaftGroup implements AutoCloseable {
             sizes.requestTimeoutTicks(),
             replication.logRetentionBytes(),
             sizes.keptEntries());
-    var applying = new MeteredStateMachine(store);
+    var applying = new MeteredStateMachine(store, store.meter());
     var replica =
         DataCheck.open(
             directory.path(),

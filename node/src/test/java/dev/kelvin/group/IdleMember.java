@@ -11,7 +11,7 @@ public final class IdleMember {
   public static MemberMetrics metrics() {
     return new MemberMetrics(
         new MeteredDisk(null),
-        new MeteredStateMachine(null),
+        new MeteredStateMachine(null, new StoreMeter()),
         new ReplicaMeter(() -> 0),
         new StoreMeter(),
         new Lessor(null, null, Runnable::run, () -> 0, 0),

@@ -14,6 +14,8 @@ public final class StoreMeter {
   private final LongAdder granted = new LongAdder();
   private final LongAdder revoked = new LongAdder();
   private final LongAdder removedVersions = new LongAdder();
+  private final LongAdder removedPieces = new LongAdder();
+  private final LongAdder removedCompactions = new LongAdder();
 
   /** The buckets are etcd's: 1 s, doubled up to 97 days. */
   private final Histogram ttls = Histogram.exponential(1, 2, 24);
@@ -79,8 +81,23 @@ public final class StoreMeter {
     }
   }
 
-  public void removedVersion() {
-    removedVersions.increment();
+  /**
+   * Counts one step in the removal of compacted versions.
+   *
+   * @param last whether nothing is left of that compaction
+   */
+  public void removedPiece(int versions, boolean last) {
+    removedVersions.add(versions);
+    removedPieces.increment();
+    removedCompactions.add(last ? 1 : 0);
+  }
+
+  public long removedPieces() {
+    return removedPieces.sum();
+  }
+
+  public long removedCompactions() {
+    return removedCompactions.sum();
   }
 
   /** Returns the number of ranges read on this member, alone or in a transaction. */

@@ -127,9 +127,7 @@ public final class GarbageCollector {
     // piece.
     nextMod = mod;
     nextSub = sub;
-    for (int i = 0; i < removed; i++) {
-      meter.removedVersion();
-    }
+    meter.removedPiece(removed, finished);
     if (finished) {
       done = target;
     }
