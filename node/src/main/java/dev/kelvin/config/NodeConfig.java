@@ -33,6 +33,7 @@ public record NodeConfig(
     ReplicationSettings replication,
     StorageSettings storage,
     AutoCompaction autoCompaction,
+    boolean resumeCompactedWatches,
     Optional<Restoration> restoration,
     PortTls peerTls,
     GuardSettings guards,

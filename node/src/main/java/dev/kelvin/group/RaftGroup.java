@@ -266,6 +266,7 @@ public final class RaftGroup implements AutoCloseable {
               }
             });
     var watches = new Watches(store, WatchLimits.STANDARD);
+    watches.allowResumption(config.resumeCompactedWatches());
     store.listen(watches);
 
     long electionMillis = replication.electionTimeout().toMillis();

@@ -14,6 +14,7 @@ import dev.kelvin.store.model.Alarm;
 import dev.kelvin.store.model.Catalog;
 import dev.kelvin.store.model.Change;
 import dev.kelvin.store.model.ChangesRead;
+import dev.kelvin.store.model.CompactedChanges;
 import dev.kelvin.store.model.Effort;
 import dev.kelvin.store.model.Forecast;
 import dev.kelvin.store.model.Lease;
@@ -124,6 +125,9 @@ public interface Reader {
    * @param sub order of the first change within that revision
    */
   ChangesRead changes(long from, int sub, ChangeVisitor visitor);
+
+  /** Takes the next step of a scan that is not done, over about so many bytes. */
+  CompactedChanges compactedChanges(CompactedChanges soFar, long maxBytes);
 
   /** Gets the changes of {@link #changes}. */
   interface ChangeVisitor {

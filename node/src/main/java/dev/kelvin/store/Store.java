@@ -28,6 +28,7 @@ import dev.kelvin.store.model.Change;
 import dev.kelvin.store.model.ChangeListener;
 import dev.kelvin.store.model.ChangesRead;
 import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.CompactedChanges;
 import dev.kelvin.store.model.Effort;
 import dev.kelvin.store.model.Forecast;
 import dev.kelvin.store.model.Lease;
@@ -49,6 +50,7 @@ import dev.kelvin.store.rocks.StoreDirectory;
 import dev.kelvin.store.rocks.StoreException;
 import dev.kelvin.store.rocks.StoreSizes;
 import dev.kelvin.store.scan.CachedDatabase;
+import dev.kelvin.store.scan.CompactedScan;
 import dev.kelvin.store.scan.DatabaseSource;
 import dev.kelvin.store.scan.JournalRows;
 import dev.kelvin.store.scan.LeaseRows;
@@ -417,6 +419,11 @@ public final class Store implements StateMachine, Reader {
     return read(
         source ->
             source.changesUpToSkip(from, sub, change -> visitor.visit(change, source::previous)));
+  }
+
+  @Override
+  public CompactedChanges compactedChanges(CompactedChanges soFar, long maxBytes) {
+    return read(source -> new CompactedScan(source, soFar).step(soFar.position(), maxBytes));
   }
 
   @Override

@@ -110,7 +110,9 @@ final class CatchUp {
     }
     long kept = read.firstKept(watcher.next);
     if (watcher.next < kept) {
-      watcher.stream.compacted(watcher, read.revision(), kept);
+      if (watcher.next >= read.compacted() || !watches.resumes() || !Resumption.begin(watcher)) {
+        watcher.stream.compacted(watcher, read.revision(), kept);
+      }
       return;
     }
     if (!delivery.left() && stop != null) {

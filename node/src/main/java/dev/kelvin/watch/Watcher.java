@@ -1,6 +1,7 @@
 package dev.kelvin.watch;
 
 import dev.kelvin.store.model.Change;
+import dev.kelvin.store.model.CompactedChanges;
 import java.util.Comparator;
 
 /** One watch of a stream. Guarded by the lock of {@link Watches}. */
@@ -39,6 +40,12 @@ final class Watcher {
   /** Null unless the watch is measuring or sending one. It lags meanwhile. */
   LargeRevision large;
 
+  /** Null unless the watch is at a compacted revision, and waits for its {@link Resumption}. */
+  CompactedChanges scan;
+
+  /** Whether a compaction has taken events that the watch needs. */
+  boolean missed;
+
   boolean closed;
 
   /** Whether the watch got events since the last {@link WatchStream#progressDue}. */
@@ -55,6 +62,11 @@ final class Watcher {
   /** Returns whether a position is at or after the one where the watch continues. */
   boolean reaches(long revision, int order) {
     return revision > next || (revision == next && order >= sub);
+  }
+
+  /** Returns whether a lagging watch can advance in the turn of this one. */
+  boolean sharesTurnWith(Watcher other) {
+    return scan == null ? other.scan == null && reaches(other.next, other.sub) : other.scan != null;
   }
 
   /**

@@ -95,6 +95,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
   private volatile int count;
 
   private final RepeatedWarning shedding = new RepeatedWarning();
+  private volatile boolean resumes = true;
   private volatile boolean closed;
 
   /**
@@ -220,7 +221,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
 
   /** Advances some of the lagging watches. Returns false if none of them can take events. */
   public boolean catchUp() {
-    var group = new ArrayList<Watcher>();
+    List<Watcher> group = new ArrayList<>();
     synchronized (lock) {
       var ready = lagging.stream().filter(watcher -> watcher.stream.takes(watcher)).toList();
       if (ready.isEmpty()) {
@@ -231,13 +232,17 @@ public final class Watches implements ChangeListener, AutoCloseable {
       var first = fromFurthestBehind ? Collections.min(due, Watcher.BY_POSITION) : due.getFirst();
       group.add(first);
       for (var watcher : ready) {
-        if (watcher != first && first.reaches(watcher.next, watcher.sub)) {
+        if (watcher != first && first.sharesTurnWith(watcher)) {
           group.add(watcher);
         }
       }
     }
     long beginNanos = System.nanoTime();
-    new CatchUp(this, reader, group).run();
+    if (group.getFirst().scan == null) {
+      new CatchUp(this, reader, group).run();
+    } else {
+      group = new Resumption(this, reader).run(group);
+    }
     long nanos = (System.nanoTime() - beginNanos) / group.size();
     group.forEach(watcher -> watcher.stream.share.usage.charge(nanos));
     return true;
@@ -279,6 +284,17 @@ public final class Watches implements ChangeListener, AutoCloseable {
   /** Returns whether a response is much larger than it would be if it could be cut anywhere. */
   boolean oversized(long bytes) {
     return bytes > 2 * answerBytes();
+  }
+
+  /**
+   * Sets whether a watch that has missed nothing goes on after a compaction, as it does at first.
+   */
+  public void allowResumption(boolean allowed) {
+    resumes = allowed;
+  }
+
+  boolean resumes() {
+    return resumes;
   }
 
   WatchLimits limits() {

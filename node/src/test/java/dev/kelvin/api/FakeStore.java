@@ -36,6 +36,7 @@ import dev.kelvin.store.model.Alarm;
 import dev.kelvin.store.model.Catalog;
 import dev.kelvin.store.model.Change;
 import dev.kelvin.store.model.ChangesRead;
+import dev.kelvin.store.model.CompactedChanges;
 import dev.kelvin.store.model.Effort;
 import dev.kelvin.store.model.Forecast;
 import dev.kelvin.store.model.Journals;
@@ -293,6 +294,11 @@ public final class FakeStore implements Reader {
   @Override
   public ChangesRead changes(long from, int sub, ChangeVisitor visitor) {
     return new ChangesRead(0, RevisionSkips.NONE, revision(), revision());
+  }
+
+  @Override
+  public CompactedChanges compactedChanges(CompactedChanges soFar, long maxBytes) {
+    throw new UnsupportedOperationException();
   }
 
   @Override

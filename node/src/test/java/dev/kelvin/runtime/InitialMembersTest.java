@@ -63,6 +63,7 @@ class InitialMembersTest {
         valid.replication(),
         valid.storage(),
         valid.autoCompaction(),
+        true,
         Optional.empty(),
         valid.peerTls(),
         new GuardSettings("", GuardSettings.Clients.ANYBODY, false, false, Optional.empty()),

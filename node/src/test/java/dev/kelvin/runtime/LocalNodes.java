@@ -52,6 +52,7 @@ final class LocalNodes implements AutoCloseable {
             valid.replication(),
             valid.storage(),
             valid.autoCompaction(),
+            true,
             Optional.empty(),
             valid.peerTls(),
             new GuardSettings("", GuardSettings.Clients.ANYBODY, false, false, Optional.empty()),

@@ -111,6 +111,7 @@ public class StartRefusalTest {
             2,
             false),
         AutoCompaction.OFF,
+        true,
         Optional.empty(),
         PortTls.NONE,
         new GuardSettings("", GuardSettings.Clients.ANYBODY, false, false, Optional.empty()),

@@ -69,6 +69,7 @@ class CopiesTest {
           4,
           4,
           4,
+          600,
           true,
           CommandCodec.standard(),
           MemoryPlan.PROCESS);

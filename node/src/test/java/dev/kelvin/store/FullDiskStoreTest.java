@@ -38,6 +38,7 @@ class FullDiskStoreTest {
           128,
           512,
           128,
+          600,
           true,
           CommandCodec.standard(),
           MemoryPlan.ofHeap(1 << 30));

@@ -44,6 +44,7 @@ class StoreConcurrencyTest {
             4,
             4,
             4,
+            600,
             false,
             CommandCodec.standard(),
             MemoryPlan.ofHeap(1 << 30));

@@ -118,6 +118,7 @@ public final class OptionParser {
         replication(sizes.logRetentionBytes()),
         limits(storage.quotaBytes()),
         get(ServerOption.WATCH_PROGRESS_NOTIFY_INTERVAL, OptionParser::progressInterval),
+        get(ServerOption.RESUME_COMPACTED_WATCHES, OptionParser::bool),
         compaction,
         memory(),
         storage,

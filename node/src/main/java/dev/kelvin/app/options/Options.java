@@ -66,6 +66,7 @@ public record Options(
     ReplicationSettings replication,
     Limits limits,
     Duration watchProgressInterval,
+    boolean resumeCompactedWatches,
     AutoCompaction autoCompaction,
     Optional<MemoryShares> memory,
     StorageSettings storage,
@@ -140,6 +141,7 @@ public record Options(
         + watchProgressInterval.toMillis()
         + "ms auto-compaction="
         + autoCompaction
+        + (resumeCompactedWatches ? "" : " resume-compacted-watches=false")
         + " quota-backend-bytes="
         + limits.quotaBytes()
         + (replication.shortcuts() ? "" : " raft-shortcuts=false")

@@ -218,6 +218,11 @@ public enum ServerOption {
       "DURATION",
       "10m",
       "Time between two progress notifications of a watch without events."),
+  RESUME_COMPACTED_WATCHES(
+      "resume-compacted-watches",
+      "true|false",
+      "true",
+      "Accept a watch from a compacted revision if it has missed no event."),
   AUTO_COMPACTION_MODE(
       "auto-compaction-mode",
       "MODE",

@@ -124,6 +124,7 @@ public final class NodeStarter {
         options.replication(),
         options.storage(),
         options.autoCompaction(),
+        options.resumeCompactedWatches(),
         first.restoration(),
         tls.peer(),
         options.guards(),

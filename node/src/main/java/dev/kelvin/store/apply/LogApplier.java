@@ -15,6 +15,7 @@ import dev.kelvin.store.model.Outcome;
 import dev.kelvin.store.model.Position;
 import dev.kelvin.store.model.StateMachine;
 import dev.kelvin.store.model.StoreMeter;
+import dev.kelvin.store.rocks.CompactedHistory;
 import dev.kelvin.store.rocks.Meta;
 import dev.kelvin.store.rocks.RowBatch;
 import dev.kelvin.store.rocks.RowFormat;
@@ -316,6 +317,13 @@ final class LogApplier {
               indexed,
               applier.auth().used(),
               applier.journal());
+      if (!state.compactions().isEmpty()) {
+        var history = CompactedHistory.decode(database.get(CompactedHistory.ROW));
+        for (var compaction : state.compactions()) {
+          history = compaction.apply(history);
+        }
+        rows.put(CompactedHistory.ROW, history.encode());
+      }
       var usage = tenants.finish();
       live.publish(
           rows,

@@ -100,7 +100,8 @@ public final class OpenStore {
       meta = Meta.decode(database.get(Meta.ROW));
       alarms = Alarms.decode(database.get(Alarms.ROW));
       auth = AuthRow.decode(database.get(AuthRow.KEY));
-      housekeeping = new GarbageCollector(database, HOUSEKEEPING_EVENTS, meter);
+      housekeeping =
+          new GarbageCollector(database, HOUSEKEEPING_EVENTS, config.deletedRangeBytes(), meter);
       try (var rows = DatabaseSource.latest(database, meta)) {
         new LeaseRows(rows).leases(lease -> leases.set(lease.id(), lease));
         tenants = new Tenants(rows.tenants().stream().map(Account::new).toList());

@@ -165,10 +165,13 @@ final class Replay {
       case TENANT_CHANGE -> applier.tenants().apply(entry.getTenantChange(), journal.state());
       case USERS -> applier.auth(AuthChanges.addNew(applier.auth(), entry.getUsers()));
       case COMPACTED_REVISION -> {
-        state.compact(Math.max(state.compact(), entry.getCompactedRevision()));
+        long compacted = Math.max(state.compact(), entry.getCompactedRevision());
         if (entry.getCompactedRevision() > afterRevision) {
           // The sender may have only the events that the compaction left.
           applier.revisions().withholdChanges();
+          state.cutHistory(compacted);
+        } else {
+          state.compact(compacted);
         }
       }
       case MARK -> journal.mark(entry.getMark(), state);

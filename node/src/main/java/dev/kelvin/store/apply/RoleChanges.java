@@ -107,10 +107,10 @@ final class RoleChanges {
     applier.revisions().end(next);
     applier.revisions().withholdChanges();
     if (failover.getNextRevision() == 0) {
-      applier.state().compact(next);
+      applier.state().cutHistory(next);
       journal.restart(next);
     } else {
-      applier.state().compact(journal.skip(applier.state().compact(), revision, next));
+      applier.state().cutHistory(journal.skip(applier.state().compact(), revision, next));
       applier.state().skips(RevisionSkips.of(journal.state()));
     }
   }

@@ -3,10 +3,14 @@ package dev.kelvin.store.apply;
 import com.google.protobuf.ByteString;
 import dev.kelvin.store.model.RevisionSkips;
 import dev.kelvin.store.model.Version;
+import dev.kelvin.store.rocks.CompactedHistory;
 import dev.kelvin.store.rocks.Meta;
 import dev.kelvin.store.scan.DatabaseSource;
 import dev.kelvin.store.scan.Source;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 
 /**
  * The state that commands read and write while they are executed. They see their own changes. Used
@@ -15,6 +19,7 @@ import java.util.function.BiConsumer;
 abstract class WriteTxn implements Source {
   private long revision;
   private long compact;
+  private final List<UnaryOperator<CompactedHistory>> compactions = new ArrayList<>(0);
   private RevisionSkips skips;
 
   WriteTxn(Meta before) {
@@ -38,8 +43,22 @@ abstract class WriteTxn implements Source {
     return compact;
   }
 
+  /** Compacts revisions of which this store has had all events. */
   final void compact(long now) {
+    long before = compact;
+    var skipped = skips();
+    compactions.add(history -> history.ifAt(before).after(now, skipped));
     compact = now;
+  }
+
+  /** Compacts revisions whose events may never have been here. */
+  final void cutHistory(long now) {
+    compact = now;
+  }
+
+  /** Returns what each {@link #compact(long)} has made of the history. */
+  final List<UnaryOperator<CompactedHistory>> compactions() {
+    return compactions;
   }
 
   @Override

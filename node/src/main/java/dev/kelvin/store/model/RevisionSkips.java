@@ -37,11 +37,14 @@ public record RevisionSkips(List<RevisionSkip> all) {
     return revision;
   }
 
-  /** Returns the end of the first skip that ends after a revision; 0 if there is none. */
+  /**
+   * Returns the end of the first skip that ends after a revision; 0 if there is none. Skips without a
+   * change between them count as one.
+   */
   public long endAfter(long revision) {
     return all.stream()
         .mapToLong(RevisionSkip::getNextRevision)
-        .filter(end -> end > revision)
+        .filter(end -> end > revision && !contains(end + 1))
         .findFirst()
         .orElse(0);
   }

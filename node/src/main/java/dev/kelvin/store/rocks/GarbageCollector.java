@@ -21,6 +21,8 @@ import org.rocksdb.Slice;
 public final class GarbageCollector {
   public static final byte[] ROW = RowFormat.meta("physical");
 
+  private static final int ROW_BYTES = 36;
+
   /** A piece ends when its removals have this size. Each removal contains the whole key. */
   private static final int PIECE_BYTES = 1 << 20;
 
@@ -45,14 +47,25 @@ public final class GarbageCollector {
   private long nextMod;
   private int nextSub;
 
+  /** The {@link DeletedRanges} have all removed tombstones from this revision on. */
+  private final long firstKnownDeletion;
+
+  private final long deletedRangeBytes;
+
+  /** Null until a piece needs them. */
+  private DeletedRanges deleted;
+
   /**
    * @param events maximum number of events that one piece reads
+   * @param deletedRangeBytes heap for the {@link DeletedRanges}
    */
-  public GarbageCollector(Database database, int events, StoreMeter meter) {
+  public GarbageCollector(Database database, int events, long deletedRangeBytes, StoreMeter meter) {
+    this.deletedRangeBytes = deletedRangeBytes;
     this.database = database;
     this.events = events;
     this.meter = meter;
     var row = database.get(ROW);
+    firstKnownDeletion = firstKnownDeletion(row);
     if (row != null) {
       var bytes = ByteBuffer.wrap(row);
       done = bytes.getLong();
@@ -70,6 +83,16 @@ public final class GarbageCollector {
   /** Returns the revision after which no event is removed yet, according to the {@link #ROW}. */
   public static long begun(byte[] row) {
     return row == null ? 0 : ByteBuffer.wrap(row).getLong(Long.BYTES);
+  }
+
+  /**
+   * Returns the revision from which the {@link DeletedRanges} are complete, according to the {@link
+   * #ROW}. Releases that keep no such ranges write a shorter row.
+   */
+  public static long firstKnownDeletion(byte[] row) {
+    return row == null || row.length < ROW_BYTES
+        ? begun(row)
+        : ByteBuffer.wrap(row).getLong(ROW_BYTES - Long.BYTES);
   }
 
   public long done() {
@@ -91,9 +114,15 @@ public final class GarbageCollector {
     int sub = nextSub;
     int removed = 0;
     var batch = new RowBatch(database.events());
+    var ranges = deleted;
+    // If the write fails, they are ahead of their rows.
+    deleted = null;
     try (var end = new Slice(RowFormat.event(target + 1, 0));
         var options = new ReadOptions().setIterateUpperBound(end).setFillCache(false);
         var iterator = database.db().newIterator(database.events(), options)) {
+      if (ranges == null) {
+        ranges = new DeletedRanges(database.db(), deletedRangeBytes);
+      }
       iterator.seek(RowFormat.event(nextMod, nextSub));
       for (int i = 0;
           i < events
@@ -102,7 +131,7 @@ public final class GarbageCollector {
               && iterator.isValid();
           i++, iterator.next()) {
         var row = iterator.key();
-        removed += remove(batch, RowFormat.event(row, head(iterator)), options);
+        removed += remove(batch, ranges, RowFormat.event(row, head(iterator)), options);
         mod = RowFormat.eventMod(row);
         sub = RowFormat.eventSub(row) + 1;
       }
@@ -110,14 +139,16 @@ public final class GarbageCollector {
       finished = !iterator.isValid();
       removeTimes(batch, finished ? target : mod);
       removeAuthors(batch, finished ? target : mod);
+      ranges.writeTo(batch);
       long reached = finished ? target : done;
       batch.put(
           ROW,
-          ByteBuffer.allocate(28)
+          ByteBuffer.allocate(ROW_BYTES)
               .putLong(reached)
               .putLong(target)
               .putLong(mod)
               .putInt(sub)
+              .putLong(firstKnownDeletion)
               .array());
       database.write(batch);
     } catch (RocksDBException e) {
@@ -125,6 +156,7 @@ public final class GarbageCollector {
     }
     // The progress changes only after the write. If the disk was full, the next call repeats this
     // piece.
+    deleted = ranges;
     nextMod = mod;
     nextSub = sub;
     meter.removedPiece(removed, finished);
@@ -173,7 +205,8 @@ public final class GarbageCollector {
   }
 
   /** Returns the number of versions that are removed. */
-  private int remove(RowBatch batch, RowFormat.Event event, ReadOptions options)
+  private int remove(
+      RowBatch batch, DeletedRanges ranges, RowFormat.Event event, ReadOptions options)
       throws RocksDBException {
     int removed = 0;
     var prefix = RowFormat.historyPrefix(event.key());
@@ -188,6 +221,7 @@ public final class GarbageCollector {
     }
     if (version.deleted() && version.mod() < target) {
       removed++;
+      ranges.add(event.key(), version.mod());
       batch.delete(RowFormat.history(prefix, version.mod(), version.sub()));
       batch.deleteEvent(
           RowFormat.event(version.mod(), version.sub()),

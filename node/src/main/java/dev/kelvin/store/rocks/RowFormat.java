@@ -27,6 +27,7 @@ public final class RowFormat {
   public static final byte TIME = 't';
   public static final byte STAGED = 's';
   public static final byte AUTHOR = 'w';
+  public static final byte DELETED = 'd';
 
   /** Value of a row whose key contains everything. */
   public static final byte[] NOTHING = {};

@@ -16,6 +16,7 @@ import dev.kelvin.store.command.CommandCodec;
  *     which keys have changed since, which can take long
  * @param skippedRows number of neighbouring deleted rows that a scan passes before it looks for a
  *     faster way
+ * @param deletedRangeBytes heap for what the store remembers of deleted keys after a compaction
  * @param automatic whether RocksDB compacts by itself and flushes when it is closed; if not, only
  *     {@link dev.kelvin.store.Store#flush} and housekeeping write to the disk, so that closing the
  *     store is like a power loss
@@ -28,6 +29,7 @@ public record StoreConfig(
     int countedKeys,
     int historyKeys,
     int skippedRows,
+    long deletedRangeBytes,
     boolean automatic,
     CommandCodec codec,
     MemoryPlan memory) {
@@ -44,6 +46,7 @@ public record StoreConfig(
         128,
         512,
         128,
+        2 << 20,
         true,
         CommandCodec.standard(),
         MemoryPlan.PROCESS);
@@ -59,6 +62,7 @@ public record StoreConfig(
         4,
         4,
         4,
+        600,
         false,
         CommandCodec.standard(),
         MemoryPlan.ofHeap(1 << 30));
@@ -73,6 +77,7 @@ public record StoreConfig(
         countedKeys,
         historyKeys,
         skippedRows,
+        deletedRangeBytes,
         automatic,
         other,
         memory);

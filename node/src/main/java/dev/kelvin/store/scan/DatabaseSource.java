@@ -358,9 +358,19 @@ public final class DatabaseSource implements Source, AutoCloseable {
     return changes(from, sub, meta.revision(), visitor);
   }
 
-  private ChangesRead changes(long from, int sub, long last, Predicate<Change> visitor) {
+  /** Returns the first revision of which all events are here. */
+  long firstWatchable() {
     // A copy can lack events of the compacted revision itself: its source had compacted further.
-    long compacted = Math.max(0, meta.compact() + (Journals.isCopy(meta.journal()) ? 1 : 0));
+    return Math.max(0, meta.compact() + (Journals.isCopy(meta.journal()) ? 1 : 0));
+  }
+
+  /** Returns the row of an event that this state has. */
+  byte[] eventRow(long mod, int sub) {
+    return events.row(mod, sub);
+  }
+
+  private ChangesRead changes(long from, int sub, long last, Predicate<Change> visitor) {
+    long compacted = firstWatchable();
     long through = from < compacted ? from - 1 : events(from, sub, last, visitor);
     return new ChangesRead(compacted, skips(), through, meta.revision());
   }

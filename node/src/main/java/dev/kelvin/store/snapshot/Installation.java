@@ -16,6 +16,7 @@ import dev.kelvin.store.model.Position;
 import dev.kelvin.store.model.Standbys;
 import dev.kelvin.store.model.StateMachine.Snapshot;
 import dev.kelvin.store.rocks.AuthRow;
+import dev.kelvin.store.rocks.CompactedHistory;
 import dev.kelvin.store.rocks.Database;
 import dev.kelvin.store.rocks.Meta;
 import dev.kelvin.store.rocks.RowBatch;
@@ -116,6 +117,10 @@ public final class Installation {
       var users = AuthRow.decode(database.get(AuthRow.KEY)).replacing(old.auth());
       batch.put(AuthRow.KEY, users.encode());
       batch.put(Alarms.ROW, new Alarms(old.alarms()).encode());
+      if (request.getTimelineId() != 0 && request.getTimelineId() != copied.timelineId()) {
+        // The watches of this cluster have followed another history.
+        batch.delete(CompactedHistory.ROW);
+      }
       batch.put(Meta.ROW, next(copied, users.used()).encode());
       database.write(batch);
       database.flush();

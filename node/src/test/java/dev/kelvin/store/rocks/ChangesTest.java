@@ -92,6 +92,7 @@ class ChangesTest {
             4,
             4,
             4,
+            600,
             false,
             CommandCodec.standard(),
             MemoryPlan.ofHeap(1 << 30));
