@@ -12,7 +12,7 @@ const CAUSES = new Map([
 /** @param {{of: import("../shared/api.js").Author}} props */
 export function Author({ of }) {
   const cause = CAUSES.get(of?.cause ?? "");
-  return html`<span class="author" title=${of?.user}>
+  return html`<span class="author" title=${of?.explanation || of?.user}>
     ${of?.user ? html`<${Name} of=${encode(of.user)} />` : !cause && "–"}${cause && html`${" "}<span class="badge">${cause}</span>`}
   </span>`;
 }

@@ -100,7 +100,7 @@ function History({ versions, more, writable, at }) {
       ${versions.slice(0, more ? -1 : undefined).map(
         (entry, i) => html`<${ChangeRow} key="${entry.revision} ${entry.version}"
         change=${{ key, before: versions[i + 1], after: entry }} action=${["delete", "create"][entry.version] ?? "update"}
-        footer=${html`<div class="row">
+        footer=${html`${entry.author?.explanation && html`<p class="muted">${entry.author.explanation}.</p>`}<div class="row">
           <a class="button" href=${link("keys", { key, at: readAt(entry) })}>Show this version</a>
           ${writable && (i > 0 || at > 0) && html`<${UndoButton} scope=${{ key }} revision=${readAt(entry)}>Restore this version<//>`}
         </div>`}>

@@ -8,6 +8,7 @@ import { call } from "./session.js";
 /** @typedef {Pick<Entry, "key" | "value" | "lease">} Content */
 /** @typedef {ReturnType<typeof tally>} Tally */
 /** @typedef {ReturnType<typeof author>} Author */
+/** @typedef {ReturnType<typeof lateLease>} LateLease */
 /** @typedef {ReturnType<typeof load>} Load */
 /** @typedef {ReturnType<typeof ownerLoad>} OwnerLoad */
 /** @typedef {ReturnType<typeof tenantUsage>} Tenant */
@@ -23,7 +24,8 @@ const bytes = (field) => atob(field ?? "");
 /** @type {(field: Json) => Json[]} */
 const list = (field) => field ?? [];
 /** Is missing if it is not known. @param {Json} json */
-const author = (json) => (json ? { user: text(json.user), cause: text(json.cause) } : undefined);
+const author = (json) =>
+  json ? { user: text(json.user), cause: text(json.cause), explanation: text(json.expiry?.explanation) } : undefined;
 
 /** @param {Json} json */
 const buckets = (json) =>
@@ -200,6 +202,17 @@ const ownerLoad = (json) => ({
   waitMillis: number(json.wait_micros_per_second) / 1000,
 });
 
+/** @param {Json} json */
+const lateLease = ({ holder = {}, ...json }) => ({
+  id: text(json.lease),
+  ttlSeconds: number(json.ttl_seconds),
+  gapMillis: number(json.gap_millis),
+  overdue: Boolean(json.overdue),
+  user: text(holder.user),
+  address: text(holder.address),
+  member: text(holder.member),
+});
+
 /** All figures but the watches are per second. */
 export async function top() {
   const { activity = {}, pending, missing_members } = await call("console/top");
@@ -210,6 +223,7 @@ export async function top() {
     users: list(activity.users).map(load),
     addresses: list(activity.addresses).map(load),
     owners: list(activity.owners).map(ownerLoad),
+    lateLeases: list(activity.late_leases).map(lateLease),
   };
 }
 

@@ -1,9 +1,9 @@
 import * as api from "../shared/api.js";
 import { encode } from "../shared/bytes.js";
-import { number, size } from "../shared/format.js";
+import { leaseId, number, size } from "../shared/format.js";
 import { useApp, useLoad } from "../shared/hooks.js";
 import { html } from "../shared/preact.js";
-import { go } from "../shared/route.js";
+import { go, link } from "../shared/route.js";
 import { Bar, Choice, Empty, Facts, Loading, Name, Notice, Table, loaded } from "../shared/widgets.js";
 
 const ROWS = 30;
@@ -29,7 +29,7 @@ export function ClientsView({ route }) {
 
 /** @param {{score: (load: api.Load) => number}} props */
 const Activity = ({ score }) =>
-  loaded(useLoad(api.top, [], 1000), ({ pending, missingMembers, total, users, addresses, owners }) =>
+  loaded(useLoad(api.top, [], 1000), ({ pending, missingMembers, total, users, addresses, owners, lateLeases }) =>
     pending
       ? html`<${Loading} text="Measuring…" />`
       : html`
@@ -40,10 +40,26 @@ const Activity = ({ score }) =>
           "Sent a second": size(total.sentBytes),
           Watches: number(total.watches),
         }} />
+        ${lateLeases.length > 0 && html`<${LateLeases} leases=${lateLeases} />`}
         <${Owners} loads=${owners} />
         <${Loads} title="User" loads=${users} total=${total} score=${score} />
         <${Loads} title="Address" loads=${addresses} total=${total} score=${score} />`,
   );
+
+/** @param {{leases: api.LateLease[]}} props */
+const LateLeases = ({ leases }) => html`
+  <${Table} head=${html`<th class="main" title="Two thirds of its TTL without a renewal, in the last five minutes">Late lease</th><th>User</th><th>Address</th><th>Member</th><th class="number">TTL</th><th class="number">Not renewed for</th>`}>
+    ${leases.map(
+      (late) => html`<tr key=${`${late.id} ${late.member}`}>
+        <td><a href=${link("leases", { search: leaseId(late.id) })}>${leaseId(late.id)}</a>${late.overdue && html`${" "}<span class="badge error">overdue</span>`}</td>
+        <td>${late.user ? html`<${Name} of=${encode(late.user)} />` : "–"}</td>
+        <td>${late.address}</td>
+        <td>${late.member}</td>
+        <td class="number">${number(late.ttlSeconds)} s</td>
+        <td class="number">${(late.gapMillis / 1000).toFixed(1)} s</td>
+      </tr>`,
+    )}
+  <//>`;
 
 /** @param {{loads: api.OwnerLoad[]}} props */
 function Owners({ loads }) {

@@ -4,6 +4,8 @@ import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
 import dev.kelvin.proto.history.Author;
+import dev.kelvin.proto.history.LeaseExpiry;
+import dev.kelvin.proto.history.LeaseHolder;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 
@@ -46,5 +48,25 @@ final class Authors {
   static void json(Json json, Author author) {
     json.always("user", author.getUser())
         .always("cause", author.getCause().name().toLowerCase(Locale.ROOT));
+    if (author.hasExpiry()) {
+      json.object("expiry", inner -> json(inner, author.getExpiry()));
+    }
+  }
+
+  private static void json(Json json, LeaseExpiry expiry) {
+    json(json, expiry.getLease(), expiry.getTtlSeconds(), expiry.getHolder())
+        .always("reason", expiry.getReason().name().toLowerCase(Locale.ROOT))
+        .always("idle_millis", expiry.getIdleMillis())
+        .always("wait_millis", expiry.getWaitMillis())
+        .always("leaderless_millis", expiry.getLeaderlessMillis())
+        .always("explanation", expiry.getExplanation());
+  }
+
+  static Json json(Json json, long lease, long ttlSeconds, LeaseHolder holder) {
+    return json.always("lease", lease)
+        .always("ttl_seconds", ttlSeconds)
+        .always("user", holder.getUser())
+        .always("address", holder.getAddress())
+        .always("member", holder.getMember());
   }
 }

@@ -213,7 +213,9 @@ public final class HistoryListing {
             action,
             author.isEmpty() ? "-" : author,
             last);
+    var explanation = version.getAuthor().getExpiry().getExplanation();
     return (last.isEmpty() ? line.stripTrailing() : line)
+        + (explanation.isEmpty() ? "" : "\n    " + explanation)
         + object.map(yaml -> "\n" + yaml).orElse("");
   }
 }

@@ -3,6 +3,7 @@ package dev.kelvin.cli;
 import dev.kelvin.client.Method;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.proto.care.ClientLoad;
+import dev.kelvin.proto.care.LateLease;
 import dev.kelvin.proto.care.OwnerLoad;
 import dev.kelvin.proto.console.TopRequest;
 import dev.kelvin.proto.console.TopResponse;
@@ -46,6 +47,7 @@ final class Top {
               .objects("users", users, Top::json)
               .objects("addresses", addresses, Top::json)
               .objects("owners", activity.getOwnersList(), Top::json)
+              .objects("late_leases", activity.getLateLeasesList(), Top::json)
               .strings("missing_members", response.getMissingMembersList())
               .toString());
     } else {
@@ -53,6 +55,9 @@ final class Top {
       row(table, activity.getTotal(), "(total)");
       session.print(
           table + "\n" + table("ADDRESS", addresses) + "\n" + table(activity.getOwnersList()));
+      if (activity.getLateLeasesCount() > 0) {
+        session.print("\n" + lateTable(activity.getLateLeasesList()));
+      }
       session.out().flush();
     }
     if (response.getMissingMembersCount() > 0) {
@@ -97,6 +102,29 @@ final class Top {
                 Bytes.readable(load.getKindBytes()),
                 Bytes.readable(load.getNameBytes())));
     return table;
+  }
+
+  private static Table lateTable(List<LateLease> leases) {
+    var table =
+        new Table("LATE LEASE", "TTL", "NOT RENEWED FOR", "STATE", "MEMBER", "ADDRESS", "USER");
+    for (var late : leases) {
+      var holder = late.getHolder();
+      table.row(
+          "%016x".formatted(late.getLease()),
+          late.getTtlSeconds() + " s",
+          String.format(Locale.ROOT, "%.1f s", late.getGapMillis() / 1e3),
+          late.getOverdue() ? "overdue" : "renewed",
+          Bytes.readable(holder.getMemberBytes()),
+          Bytes.readable(holder.getAddressBytes()),
+          holder.getUser().isEmpty() ? "-" : Bytes.readable(holder.getUserBytes()));
+    }
+    return table;
+  }
+
+  private static void json(Json json, LateLease late) {
+    Authors.json(json, late.getLease(), late.getTtlSeconds(), late.getHolder())
+        .always("gap_millis", late.getGapMillis())
+        .always("state", late.getOverdue() ? "overdue" : "renewed");
   }
 
   private static String millis(long micros) {

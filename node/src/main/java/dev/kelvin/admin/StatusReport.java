@@ -18,6 +18,7 @@ import dev.kelvin.store.model.Standbys;
 import dev.kelvin.store.snapshot.RevisionBump;
 import dev.kelvin.trace.ClientCounts;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -61,7 +62,10 @@ public final class StatusReport {
 
   ActivityResponse activity() {
     var response = ActivityResponse.newBuilder().setMemberId(node.identity().memberId());
-    ClientCounts.PROCESS.activity().ifPresent(response::setActivity);
+    var late = node.group().map(group -> group.leaseHolders().lateLeases()).orElse(List.of());
+    ClientCounts.PROCESS
+        .activity()
+        .ifPresent(activity -> response.setActivity(activity.toBuilder().addAllLateLeases(late)));
     return response.build();
   }
 

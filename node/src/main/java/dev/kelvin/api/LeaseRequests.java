@@ -1,6 +1,7 @@
 package dev.kelvin.api;
 
 import dev.kelvin.api.call.Exchange;
+import dev.kelvin.api.call.ForwardingExchange;
 import dev.kelvin.api.check.SpaceQuota;
 import dev.kelvin.auth.KeyRanges;
 import dev.kelvin.error.ApiError;
@@ -15,6 +16,7 @@ import dev.kelvin.proto.etcdserverpb.LeaseStatus;
 import dev.kelvin.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
+import dev.kelvin.runtime.LocalMember;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.store.Reader;
 import dev.kelvin.store.command.CommandKind;
@@ -23,6 +25,7 @@ import dev.kelvin.store.model.Lease;
 import dev.kelvin.store.model.Outcome;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
@@ -91,7 +94,37 @@ public final class LeaseRequests {
             settled.toByteArray(),
             null,
             SpaceQuota.LEASE_BYTES,
-            exchange);
+            new Grant(settled, exchange));
+  }
+
+  /** Notes who gets a lease. */
+  private final class Grant implements ForwardingExchange {
+    private final LeaseGrantRequest request;
+    private final Exchange exchange;
+
+    Grant(LeaseGrantRequest request, Exchange exchange) {
+      this.request = request;
+      this.exchange = exchange;
+    }
+
+    @Override
+    public Exchange exchange() {
+      return exchange;
+    }
+
+    @Override
+    public void done(Outcome outcome) {
+      var user = requests.access().user(exchange.caller());
+      node.member()
+          .map(LocalMember::leaseHolders)
+          .ifPresent(
+              holders ->
+                  holders.granted(
+                      request.getID(),
+                      request.getTTL(),
+                      holders.holder(user, exchange.trace().address(), Optional.empty())));
+      exchange.done(outcome);
+    }
   }
 
   /**

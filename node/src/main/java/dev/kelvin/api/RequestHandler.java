@@ -66,7 +66,7 @@ public final class RequestHandler {
   }
 
   /** For requests that were admitted already. */
-  StoreReads store(Exchange exchange) {
+  public StoreReads store(Exchange exchange) {
     return shares.of(exchange).store;
   }
 

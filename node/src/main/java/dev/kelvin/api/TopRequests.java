@@ -2,6 +2,7 @@ package dev.kelvin.api;
 
 import dev.kelvin.api.call.Answers;
 import dev.kelvin.api.call.Exchange;
+import dev.kelvin.lease.LeaseHolders;
 import dev.kelvin.proto.care.ActivityResponse;
 import dev.kelvin.proto.care.ClientActivity;
 import dev.kelvin.proto.care.ClientLoad;
@@ -63,7 +64,13 @@ public final class TopRequests {
                     .reduce(ClientLoad.getDefaultInstance(), TopRequests::plus))
             .addAllUsers(busiest(all, ClientActivity::getUsersList))
             .addAllAddresses(busiest(all, ClientActivity::getAddressesList))
-            .addAllOwners(costliest(all));
+            .addAllOwners(costliest(all))
+            .addAllLateLeases(
+                all.stream()
+                    .flatMap(member -> member.getLateLeasesList().stream())
+                    .sorted(LeaseHolders.LATEST_FIRST)
+                    .limit(ROWS)
+                    .toList());
     return TopResponse.newBuilder()
         .setActivity(sum)
         .setPending(!members.values().stream().allMatch(ActivityResponse::hasActivity))

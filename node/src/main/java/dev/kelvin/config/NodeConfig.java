@@ -33,7 +33,7 @@ public record NodeConfig(
     ReplicationSettings replication,
     StorageSettings storage,
     AutoCompaction autoCompaction,
-    boolean resumeCompactedWatches,
+    ClientSettings clients,
     Optional<Restoration> restoration,
     PortTls peerTls,
     GuardSettings guards,

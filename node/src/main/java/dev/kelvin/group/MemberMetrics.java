@@ -16,6 +16,7 @@ public final class MemberMetrics {
   private final ReplicaMeter replica;
   private final StoreMeter store;
   private final Lessor lessor;
+  private final ClientUpkeep clients;
   private final LongSupplier logBytes;
   private final LongSupplier room;
 
@@ -25,6 +26,7 @@ public final class MemberMetrics {
       ReplicaMeter replica,
       StoreMeter store,
       Lessor lessor,
+      ClientUpkeep clients,
       LongSupplier logBytes,
       LongSupplier room) {
     this.logDisk = logDisk;
@@ -32,6 +34,7 @@ public final class MemberMetrics {
     this.replica = replica;
     this.store = store;
     this.lessor = lessor;
+    this.clients = clients;
     this.logBytes = logBytes;
     this.room = room;
   }
@@ -103,6 +106,10 @@ public final class MemberMetrics {
   /** Whether a snapshot is replacing the store. */
   public boolean installing() {
     return applying.installing();
+  }
+
+  public ClientUpkeep clients() {
+    return clients;
   }
 
   public long leasesRenewed() {

@@ -13,8 +13,10 @@ import dev.kelvin.datadir.Identity;
 import dev.kelvin.datadir.Ids;
 import dev.kelvin.datadir.StartException;
 import dev.kelvin.datadir.Storage;
+import dev.kelvin.lease.ExpiryLog;
 import dev.kelvin.lease.LeaseClient;
 import dev.kelvin.lease.LeaseForwarder;
+import dev.kelvin.lease.LeaseHolders;
 import dev.kelvin.lease.LeaseLink;
 import dev.kelvin.lease.Lessor;
 import dev.kelvin.log.DurableLog;
@@ -81,6 +83,7 @@ public final class RaftGroup implements AutoCloseable {
   private final LeaderTasks leaderTasks;
   private final LeaseClient leaseClient;
   private final LeaseForwarder leases;
+  private final ClientUpkeep clients;
   private final Compactor compactor;
   private final SpaceCompactor spaceCompactor;
   private final JournalUpkeep journal;
@@ -102,6 +105,7 @@ public final class RaftGroup implements AutoCloseable {
       LeaderTasks leaderTasks,
       LeaseClient leaseClient,
       LeaseForwarder leases,
+      ClientUpkeep clients,
       Compactor compactor,
       SpaceCompactor spaceCompactor,
       JournalUpkeep journal,
@@ -122,6 +126,7 @@ public final class RaftGroup implements AutoCloseable {
     this.leaderTasks = leaderTasks;
     this.leaseClient = leaseClient;
     this.leases = leases;
+    this.clients = clients;
     this.compactor = compactor;
     this.spaceCompactor = spaceCompactor;
     this.journal = journal;
@@ -266,13 +271,24 @@ public final class RaftGroup implements AutoCloseable {
               }
             });
     var watches = new Watches(store, WatchLimits.STANDARD);
-    watches.allowResumption(config.resumeCompactedWatches());
+    watches.allowResumption(config.clients().resumeCompactedWatches());
     store.listen(watches);
 
     long electionMillis = replication.electionTimeout().toMillis();
     var leaderTasks = new LeaderTasks(events::fatal);
     var lessor = new Lessor(replica, store, leaderTasks, clock, electionMillis);
-    store.listen(lessor);
+    var clients =
+        new ClientUpkeep(
+            identity.memberId(),
+            replica::status,
+            store,
+            store::cluster,
+            transport::send,
+            config.clients().spreadConnections(),
+            clock);
+    replica.listenForReports(clients::receive);
+    lessor.explainWith(clients.expiries());
+    store.listen(lessor.andThen(clients.holders()));
     // If a leader cannot answer within two election timeouts, another one is elected soon.
     var leaseClient =
         new LeaseClient(
@@ -303,7 +319,14 @@ public final class RaftGroup implements AutoCloseable {
             replicaConfig.requestTimeoutTicks() * ReplicationSettings.TICK.toMillis());
     var measures =
         new MemberMetrics(
-            logDisk, applying, replica.meter(), store.meter(), lessor, log::sizeOnDisk, room);
+            logDisk,
+            applying,
+            replica.meter(),
+            store.meter(),
+            lessor,
+            clients,
+            log::sizeOnDisk,
+            room);
     var compactor = new Compactor(config.autoCompaction(), replica, store, leaderTasks, clock);
     return new RaftGroup(
         log,
@@ -318,6 +341,7 @@ public final class RaftGroup implements AutoCloseable {
         leaderTasks,
         leaseClient,
         leases,
+        clients,
         compactor,
         spaceCompactor,
         journal,
@@ -389,6 +413,8 @@ public final class RaftGroup implements AutoCloseable {
     spaceCompactor.start();
     watches.start(events::fatal);
     threads.start();
+    clients.start();
+    leaderTasks.every(ExpiryLog.PERIOD_MILLIS, clients.expiries()::step);
     leaderTasks.every(LeaseForwarder.PERIOD, leases::step);
     leaderTasks.every(LeaseForwarder.PERIOD, compactor::step);
     leaderTasks.every(JournalUpkeep.PERIOD_MILLIS, journal::mark);
@@ -410,6 +436,10 @@ public final class RaftGroup implements AutoCloseable {
 
   public LeaseForwarder leases() {
     return leases;
+  }
+
+  public LeaseHolders leaseHolders() {
+    return clients.holders();
   }
 
   public Defragmentation defragmentation() {
@@ -460,6 +490,7 @@ public final class RaftGroup implements AutoCloseable {
     spaceWatch.close();
     spaceCompactor.close();
     defragmentation.close();
+    clients.close();
     leases.close();
     try {
       threads.stop();

@@ -1,5 +1,6 @@
 package dev.kelvin.lease;
 
+import dev.kelvin.proto.history.LeaseExpiry;
 import dev.kelvin.proto.standby.ClusterRole;
 import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.replica.Replica;
@@ -14,6 +15,7 @@ import dev.kelvin.store.model.Outcome;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -74,6 +76,14 @@ public final class Lessor implements LeaseListener {
     void unknown();
   }
 
+  /** Explains the expiries of leases that clients hold. Called on the executor. */
+  public interface Expiries {
+    LeaseExpiry explain(long lease, long ttlSeconds);
+
+    /** Called when the expiry has taken effect. */
+    void expired(LeaseExpiry expiry);
+  }
+
   private final Replica replica;
   private final Reader reader;
   private final Executor executor;
@@ -87,6 +97,7 @@ public final class Lessor implements LeaseListener {
   private volatile boolean listening;
 
   private volatile boolean replaced;
+  private volatile Optional<Expiries> expiries = Optional.empty();
 
   /** The term in which this node led at the last check; 0 if it did not lead. */
   private long term;
@@ -159,6 +170,10 @@ public final class Lessor implements LeaseListener {
   }
 
   // The methods below can be called on any thread.
+
+  public void explainWith(Expiries explaining) {
+    expiries = Optional.of(explaining);
+  }
 
   /** The number of renewals that this node granted as the leader. */
   public long renewed() {
@@ -360,13 +375,15 @@ public final class Lessor implements LeaseListener {
     var held = deadlines;
     for (var lease : held.takeDue(now, pace.most(now), ownOnes)) {
       pace.begins();
+      var why = expiries.filter(_ -> !ownOnes).map(each -> each.explain(lease.id, lease.ttl));
       propose(
           CommandKind.LEASE_EXPIRE,
-          new LeaseCommand.Expire(confirmed, lease.id),
+          new LeaseCommand.Expire(confirmed, lease.id, why),
           result -> {
             hear();
             if (result == Result.DONE) {
               expired.increment();
+              why.ifPresent(expiry -> expiries.orElseThrow().expired(expiry));
             }
             // If the result is unknown, the entry may still end the lease as long as this term
             // lasts. A second entry could then end a new lease with the same ID. A lease that is

@@ -1,6 +1,7 @@
 package dev.kelvin.peer;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.kelvin.peer.PeerMessage.Consensus;
 import dev.kelvin.peer.PeerMessage.ExposureRequest;
 import dev.kelvin.peer.PeerMessage.ExposureResponse;
@@ -51,7 +52,7 @@ public final class MessageCodec {
   /** The first format that has {@link ExposureRequest}. */
   private static final int EXPOSURE_VERSION = 4;
 
-  /** The first format that has {@link LeaseRequest}. */
+  /** The first format that has {@link LeaseRequest} and {@link PeerMessage.Report}. */
   public static final int LEASE_VERSION = 5;
 
   private static final int VOTE_REQUEST = 1;
@@ -71,6 +72,7 @@ public final class MessageCodec {
   private static final int EXPOSURE_RESPONSE = 19;
   private static final int LEASE_REQUEST = 20;
   private static final int LEASE_RESPONSE = 21;
+  private static final int REPORT = 22;
 
   /** An upper bound for the bytes of a message without its lists. */
   private static final int SMALL = 64;
@@ -110,6 +112,7 @@ public final class MessageCodec {
       }
       case ForwardRefused refused -> SMALL + 8 * refused.requests().length;
       case LeaseRequest request -> SMALL + 9 * request.leases().length;
+      case PeerMessage.Report report -> SMALL + report.report().size();
       case LeaseResponse response -> SMALL + 16 * response.seconds().length;
     };
   }
@@ -139,7 +142,7 @@ public final class MessageCodec {
     return switch (message) {
       case Consensus(Synced _) -> SYNCED_VERSION;
       case ExposureRequest _, ExposureResponse _ -> EXPOSURE_VERSION;
-      case PeerMessage.OfLeases _ -> LEASE_VERSION;
+      case PeerMessage.OfLeases _, PeerMessage.Report _ -> LEASE_VERSION;
       default -> MIN_VERSION;
     };
   }
@@ -183,6 +186,8 @@ public final class MessageCodec {
         longs(m.leases(), head(out, LEASE_REQUEST, m.from(), m.to()).i64(m.context()));
         out.bytes(m.renewals().toByteArray());
       }
+      case PeerMessage.Report m ->
+          head(out, REPORT, m.from(), m.to()).bytes(m.report().toByteArray());
       case LeaseResponse m -> {
         longs(m.seconds(), head(out, LEASE_RESPONSE, m.from(), m.to()).i64(m.context()));
         longs(m.grantedSeconds(), out);
@@ -264,6 +269,9 @@ public final class MessageCodec {
     }
     if (type == LEASE_REQUEST) {
       return new LeaseRequest(from, to, in.i64(), longs(in), BitSet.valueOf(in.bytes()));
+    }
+    if (type == REPORT) {
+      return new PeerMessage.Report(from, to, UnsafeByteOperations.unsafeWrap(in.bytes()));
     }
     if (type == LEASE_RESPONSE) {
       return new LeaseResponse(from, to, in.i64(), longs(in), longs(in));

@@ -1,5 +1,6 @@
 package dev.kelvin.peer;
 
+import com.google.protobuf.ByteString;
 import java.util.BitSet;
 import java.util.List;
 
@@ -72,6 +73,9 @@ public sealed interface PeerMessage {
   /** Has the times in the order of the request, or none if the sender cannot tell. */
   record LeaseResponse(long from, long to, long context, long[] seconds, long[] grantedSeconds)
       implements OfLeases {}
+
+  /** Has an encoded {@code MemberReport}. */
+  record Report(long from, long to, ByteString report) implements PeerMessage {}
 
   /** The reason why a leader does not propose forwarded commands, with its code in the message. */
   enum Reason {

@@ -100,6 +100,7 @@ final class RaftLoop {
   private volatile long leaderHeardTick = -1;
 
   volatile Consumer<PeerMessage.OfLeases> leaseListener = _ -> {};
+  volatile Consumer<PeerMessage.Report> reportListener = _ -> {};
 
   RaftLoop(
       Raft raft,
@@ -491,6 +492,7 @@ final class RaftLoop {
     switch (message) {
       case Consensus(var consensus) -> raft.step(consensus);
       case Forward forward -> forwards.add(forward);
+      case PeerMessage.Report report -> reportListener.accept(report);
       case PeerMessage.OfLeases ofLeases -> leaseListener.accept(ofLeases);
       case PeerMessage.ExposureRequest request -> earlyReads.asked(request);
       case PeerMessage.ExposureResponse response -> earlyReads.answered(response, now, answers);

@@ -338,6 +338,11 @@ public final class RaftReplica implements Replica, Transport.Receiver {
     raftLoop.leaseListener = listener;
   }
 
+  /** As {@link #listenForLeases}, for what members report about their clients. */
+  public void listenForReports(Consumer<PeerMessage.Report> listener) {
+    raftLoop.reportListener = listener;
+  }
+
   /** Counters of this replica since it was created. */
   public ReplicaMeter meter() {
     return meter;

@@ -1,6 +1,7 @@
 package dev.kelvin.runtime;
 
 import dev.kelvin.group.MemberMetrics;
+import dev.kelvin.lease.LeaseHolders;
 import dev.kelvin.lease.LeaseTimes;
 import dev.kelvin.replica.Replica;
 import dev.kelvin.store.Reader;
@@ -12,4 +13,5 @@ public record LocalMember(
     Reader reader,
     Watches watches,
     LeaseTimes leaseTimes,
+    LeaseHolders leaseHolders,
     MemberMetrics metrics) {}

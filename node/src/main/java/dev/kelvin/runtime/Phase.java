@@ -63,6 +63,7 @@ sealed interface Phase {
                   group.store(),
                   group.watches(),
                   group.leases(),
+                  group.leaseHolders(),
                   group.measures())));
     }
 

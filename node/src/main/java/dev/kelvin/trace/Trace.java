@@ -61,6 +61,11 @@ public final class Trace {
     return address.getHost();
   }
 
+  /** The host with its port; empty for a step of the node itself. */
+  public String address() {
+    return this == NONE ? "" : address.toString();
+  }
+
   /** Makes this a stream. It is never slow, and its messages count while they pass. */
   public Trace asStream() {
     stream = true;

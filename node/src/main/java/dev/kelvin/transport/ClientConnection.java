@@ -8,6 +8,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.util.AttributeKey;
 import io.netty.util.ReferenceCountUtil;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -65,6 +66,9 @@ public final class ClientConnection extends ChannelDuplexHandler {
   /** When bytes have last passed. */
   volatile long usedNanos = System.nanoTime();
 
+  /** When the client has last sent bytes. */
+  volatile long readNanos = usedNanos;
+
   // Changed with the lock of ClientConnections held.
 
   volatile Owner owner;
@@ -83,6 +87,20 @@ public final class ClientConnection extends ChannelDuplexHandler {
     this.number = number;
     owner = new Owner(Owner.Kind.ADDRESS, ClientAddresses.of(channel.remoteAddress()).getHost());
     channel.attr(KEY).set(this);
+  }
+
+  static Optional<ClientConnection> of(Channel channel) {
+    return Optional.ofNullable(channel.attr(KEY).get());
+  }
+
+  boolean isStreaming() {
+    synchronized (all) {
+      return streams > 0;
+    }
+  }
+
+  Optional<GrpcConnection> grpc() {
+    return Optional.ofNullable(registered.getNow(null)).flatMap(GrpcConnection::of);
   }
 
   /** Gives a connection to the first user or tenant that one of its calls names. */
@@ -230,6 +248,7 @@ public final class ClientConnection extends ChannelDuplexHandler {
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
     usedNanos = System.nanoTime();
+    readNanos = usedNanos;
     context.fireChannelReadComplete();
   }
 

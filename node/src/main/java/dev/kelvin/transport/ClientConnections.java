@@ -6,6 +6,7 @@ import dev.kelvin.memory.MemoryPool;
 import dev.kelvin.memory.Pool;
 import dev.kelvin.memory.Reservation;
 import dev.kelvin.owner.Owner;
+import dev.kelvin.proto.report.ConnectionCounts;
 import dev.kelvin.task.RepeatedWarning;
 import io.netty.channel.Channel;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.SequencedSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.NullMarked;
 
@@ -300,6 +302,18 @@ public final class ClientConnections {
 
   private int sizeOf(Owner owner) {
     return streaming.sizeOf(owner) + others.sizeOf(owner);
+  }
+
+  public synchronized ConnectionCounts counts() {
+    return ConnectionCounts.newBuilder().setAll(size()).setStreaming(streaming.size()).build();
+  }
+
+  public List<GrpcConnection> ofGrpc() {
+    List<ClientConnection> all;
+    synchronized (this) {
+      all = Stream.concat(streaming.all(), others.all()).toList();
+    }
+    return all.stream().flatMap(connection -> connection.grpc().stream()).toList();
   }
 
   public synchronized int size() {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Some connections, and which of them is closed first. Not thread-safe. */
@@ -73,6 +74,10 @@ final class ConnectionsByOwner {
 
   List<Owner> largestOwners(int most) {
     return largestFirst.stream().limit(most).map(owned -> owned.first().owner).toList();
+  }
+
+  Stream<ClientConnection> all() {
+    return byOwner.values().stream().flatMap(TreeSet::stream);
   }
 
   int sizeOf(Owner owner) {

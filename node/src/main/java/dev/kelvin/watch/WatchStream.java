@@ -1,5 +1,6 @@
 package dev.kelvin.watch;
 
+import com.google.common.collect.Maps;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.memory.Pools;
 import dev.kelvin.owner.Usage;
@@ -154,6 +155,7 @@ public final class WatchStream implements AutoCloseable {
         long id = request.watch() != 0 ? request.watch() : freeId();
         long next = request.start() == 0 ? now + 1 : request.start();
         var watcher = new Watcher(this, request, id, range, next);
+        watcher.resumeRevision = request.start() == 0 ? now : request.start();
         watchers.put(id, watcher);
         answer(() -> sink.created(id, now));
         watches.add(watcher);
@@ -352,7 +354,10 @@ public final class WatchStream implements AutoCloseable {
     watcher.told = true;
     if (more) {
       amid = watcher;
-    } else if (amid != null) {
+      return true;
+    }
+    watcher.resumeRevision = events.getLast().getKv().getModRevision() + 1;
+    if (amid != null) {
       whole();
     }
     return true;
@@ -406,6 +411,7 @@ public final class WatchStream implements AutoCloseable {
     }
     if (!watchers.isEmpty() && watchers.values().stream().allMatch(this::knowsAll)) {
       sink.progress(-1, delivered);
+      watchers.values().forEach(watcher -> watcher.resumeRevision = delivered + 1);
     }
     asked = askedSince > delivered ? askedSince : NOTHING;
     askedSince = NOTHING;
@@ -421,6 +427,7 @@ public final class WatchStream implements AutoCloseable {
       for (var watcher : watchers.values()) {
         if (watcher.request.progress() && !watcher.told && knowsAll(watcher) && takes(watcher)) {
           sink.progress(watcher.id, watches.delivered());
+          watcher.resumeRevision = watches.delivered() + 1;
         }
         watcher.told = false;
       }
@@ -439,6 +446,18 @@ public final class WatchStream implements AutoCloseable {
       blocked = false;
     }
     watches.roomAgain();
+  }
+
+  /** Whether all watches would go on if the client created them again. Can read the disk. */
+  public boolean isResumable() {
+    Map<Watcher, Long> positions;
+    synchronized (watches.lock) {
+      if (amid != null) {
+        return false;
+      }
+      positions = Maps.toMap(watchers.values(), watcher -> watcher.resumeRevision);
+    }
+    return watches.resumption().wouldResume(positions);
   }
 
   /** The number of watches. */

@@ -40,6 +40,9 @@ final class Watcher {
   /** Null unless the watch is measuring or sending one. It lags meanwhile. */
   LargeRevision large;
 
+  /** The revision from which the client would create the watch again, as Go's client counts. */
+  long resumeRevision;
+
   /** Null unless the watch is at a compacted revision, and waits for its {@link Resumption}. */
   CompactedChanges scan;
 

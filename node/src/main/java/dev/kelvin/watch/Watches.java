@@ -241,7 +241,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
     if (group.getFirst().scan == null) {
       new CatchUp(this, reader, group).run();
     } else {
-      group = new Resumption(this, reader).run(group);
+      group = resumption().run(group);
     }
     long nanos = (System.nanoTime() - beginNanos) / group.size();
     group.forEach(watcher -> watcher.stream.share.usage.charge(nanos));
@@ -291,6 +291,15 @@ public final class Watches implements ChangeListener, AutoCloseable {
    */
   public void allowResumption(boolean allowed) {
     resumes = allowed;
+  }
+
+  /** Returns false if a watch from a compacted revision would end at once. Reads the disk. */
+  public boolean mayResume(WatchRequest request) {
+    return resumption().mayResume(request);
+  }
+
+  Resumption resumption() {
+    return new Resumption(this, reader);
   }
 
   boolean resumes() {

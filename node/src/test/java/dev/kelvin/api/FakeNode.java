@@ -67,7 +67,7 @@ public final class FakeNode implements Node {
       new Watches(
           store, new WatchLimits(16 << 20, 256 << 10, 1 << 20, 16 << 20, Plans.fixed(POOL_BYTES)));
   private final LeaseTimes leaseTimes = new FakeLeaseTimes(replica, store);
-  private final MemberMetrics metrics = IdleMember.metrics();
+  private final MemberMetrics metrics = IdleMember.metrics(store);
 
   @Override
   public NodeState state() {
@@ -113,7 +113,9 @@ public final class FakeNode implements Node {
   public Optional<LocalMember> member() {
     return state == NodeState.WAITING || state == NodeState.REMOVED
         ? Optional.empty()
-        : Optional.of(new LocalMember(replica, reader, watches, leaseTimes, metrics));
+        : Optional.of(
+            new LocalMember(
+                replica, reader, watches, leaseTimes, metrics.clients().holders(), metrics));
   }
 
   @Override

@@ -43,7 +43,7 @@ class NodeConfigTest {
             2,
             false),
         AutoCompaction.OFF,
-        true,
+        new ClientSettings(true, true),
         Optional.empty(),
         PortTls.NONE,
         new GuardSettings("", GuardSettings.Clients.ANYBODY, false, false, Optional.empty()),

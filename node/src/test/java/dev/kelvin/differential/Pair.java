@@ -54,7 +54,8 @@ final class Pair implements AutoCloseable {
     RUNNING.add(this);
     try {
       etcdProcess.start(EtcdProcess.initialCluster(List.of(etcdProcess)), BCRYPT_COST);
-      node.start("--bootstrap", BCRYPT_COST).awaitReady();
+      // ResumptionModelTest has the watches that only Kelvin accepts.
+      node.start("--bootstrap", "--resume-compacted-watches=false", BCRYPT_COST).awaitReady();
       etcdProcess.awaitServing();
       etcd = new Server("etcd", etcdProcess.clientAddress(), etcdProcess.peerAddress());
       kelvin = new Server("kelvin", node.clientAddress(), node.peerAddress());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kelvin.checker.process.FreePorts;
 import dev.kelvin.config.AdvertisedAddresses;
+import dev.kelvin.config.ClientSettings;
 import dev.kelvin.config.DamageSettings;
 import dev.kelvin.config.GuardSettings;
 import dev.kelvin.config.NodeConfig;
@@ -63,7 +64,7 @@ class InitialMembersTest {
         valid.replication(),
         valid.storage(),
         valid.autoCompaction(),
-        true,
+        new ClientSettings(true, true),
         Optional.empty(),
         valid.peerTls(),
         new GuardSettings("", GuardSettings.Clients.ANYBODY, false, false, Optional.empty()),

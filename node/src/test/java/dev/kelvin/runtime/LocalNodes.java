@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kelvin.api.Handlers;
 import dev.kelvin.checker.process.Poll;
+import dev.kelvin.config.ClientSettings;
 import dev.kelvin.config.DamageSettings;
 import dev.kelvin.config.GuardSettings;
 import dev.kelvin.config.NodeConfig;
@@ -52,7 +53,7 @@ final class LocalNodes implements AutoCloseable {
             valid.replication(),
             valid.storage(),
             valid.autoCompaction(),
-            true,
+            new ClientSettings(true, true),
             Optional.empty(),
             valid.peerTls(),
             new GuardSettings("", GuardSettings.Clients.ANYBODY, false, false, Optional.empty()),

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import dev.kelvin.compaction.AutoCompaction;
 import dev.kelvin.config.AdvertisedAddresses;
+import dev.kelvin.config.ClientSettings;
 import dev.kelvin.config.DamageSettings;
 import dev.kelvin.config.GuardSettings;
 import dev.kelvin.config.MembershipRules;
@@ -111,7 +112,7 @@ public class StartRefusalTest {
             2,
             false),
         AutoCompaction.OFF,
-        true,
+        new ClientSettings(true, true),
         Optional.empty(),
         PortTls.NONE,
         new GuardSettings("", GuardSettings.Clients.ANYBODY, false, false, Optional.empty()),

@@ -14,7 +14,7 @@ final class Words {
       case PeerMessage.Consensus(var consensus) -> of(consensus) + " term " + consensus.term();
       case PeerMessage.Forward m ->
           "forward " + Arrays.toString(m.requests()) + " term " + m.term();
-      case PeerMessage.OfLeases _ -> message.getClass().getSimpleName();
+      case PeerMessage.OfLeases _, PeerMessage.Report _ -> message.getClass().getSimpleName();
       case PeerMessage.ExposureRequest _, PeerMessage.ExposureResponse _ -> message.toString();
       case PeerMessage.ForwardRefused m ->
           "refuse " + Arrays.toString(m.requests()) + " " + m.reason();

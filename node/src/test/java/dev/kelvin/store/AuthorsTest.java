@@ -19,6 +19,7 @@ import dev.kelvin.proto.history.EventsResponse;
 import dev.kelvin.proto.history.HoldRequest;
 import dev.kelvin.proto.history.JournalPosition;
 import dev.kelvin.proto.history.JournalRecord;
+import dev.kelvin.proto.history.LeaseExpiry;
 import dev.kelvin.proto.history.TimedVersion;
 import dev.kelvin.proto.history.VersionsRequest;
 import dev.kelvin.proto.history.VersionsResponse;
@@ -28,6 +29,7 @@ import dev.kelvin.request.KeyPrefix;
 import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.command.LeaseCommand;
 import dev.kelvin.store.model.Journals;
+import dev.kelvin.store.model.LeaseExpiries;
 import dev.kelvin.store.model.Member;
 import dev.kelvin.store.model.MemberChange;
 import dev.kelvin.store.model.Outcome;
@@ -40,6 +42,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -114,8 +117,12 @@ class AuthorsTest {
     var author = Author.newBuilder().setUser(feed.client.user());
     if (random.nextInt(10) == 0) {
       feed.client = Principal.NOBODY;
-      feed.run(new LeaseCommand.Expire(Feed.TERM, requests.lease()));
+      var why =
+          Optional.of(LeaseExpiry.newBuilder().setIdleMillis(before).build())
+              .filter(_ -> before % 2 == 0);
+      feed.run(new LeaseCommand.Expire(Feed.TERM, requests.lease(), why));
       author.clearUser().setCause(Author.Cause.LEASE_EXPIRY);
+      why.ifPresent(author::setExpiry);
     } else if (request instanceof TxnRequest txn && random.nextBoolean()) {
       feed.run(txn.toBuilder().setUndo(true).build());
       author.setCause(Author.Cause.UNDO);
@@ -131,6 +138,9 @@ class AuthorsTest {
         0,
         (change, _) -> {
           var event = TimedVersion.newBuilder().setKv(change.kv().toBuilder().clearValue());
+          if (author.hasExpiry()) {
+            author.getExpiryBuilder().setExplanation(LeaseExpiries.explanation(author.getExpiry()));
+          }
           return model.add(
               (Journals.hasAuthors(store.journal()) ? event.setAuthor(author) : event).build());
         });

@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.google.protobuf.ByteString;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.history.LeaseExpiry;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntryKind;
 import dev.kelvin.sim.SimStoreDirectory;
 import dev.kelvin.store.command.CommandCodec;
 import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.command.LeaseCommand;
 import dev.kelvin.store.command.MemberChangeCodec;
 import dev.kelvin.store.model.Member;
 import dev.kelvin.store.model.MemberChange;
@@ -20,8 +22,10 @@ import dev.kelvin.store.model.Position;
 import dev.kelvin.store.model.UnknownFormatException;
 import dev.kelvin.store.rocks.RowFormat;
 import dev.kelvin.store.rocks.StoreConfig;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +41,22 @@ class CodecTest {
     assertEquals(3, command.request());
     assertEquals(Principal.NOBODY, command.client());
     assertArrayEquals(new byte[] {4, 5}, command.payload().toByteArray());
+  }
+
+  @Test
+  void theExplanationOfAnExpiryIsAnExtensionThatEarlierReleasesSkip() {
+    var why = LeaseExpiry.newBuilder().setLease(5).setIdleMillis(10_000).build();
+    var expiry = new LeaseCommand.Expire(3, 5, Optional.of(why));
+
+    var data = CommandCodec.standard().encode(CommandKind.LEASE_EXPIRE, 1, 2, 3, expiry.encode());
+
+    assertEquals(
+        expiry, LeaseCommand.Expire.decode(CommandCodec.standard().decode(data).payload()));
+    assertEquals(1, data[0]);
+    int extensionBytes = ByteBuffer.wrap(data).getShort(26);
+    assertArrayEquals(
+        new LeaseCommand.Expire(3, 5).encode(),
+        Arrays.copyOfRange(data, 28 + extensionBytes, data.length));
   }
 
   @Test

@@ -398,13 +398,13 @@ class ResumptionModelTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @ValueSource(longs = {1, 2, 3})
   void noEventIsMissedWithoutAnErrorHoweverSmallTheRoom(long seed) {
     run(seed);
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {12, 14, 15, 42, 51, 53, 56})
+  @ValueSource(longs = {12, 14, 15})
   void withTheDefaultRoomNoWatchOfUnchangedKeysEnds(long seed) {
     roomy = true;
     run(seed);

@@ -2,6 +2,7 @@ package dev.kelvin.api.rest;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.api.RequestHandler;
+import dev.kelvin.api.call.Exchange;
 import dev.kelvin.api.call.InnerExchange;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Caller;
@@ -10,6 +11,7 @@ import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.request.KeyPrefix;
 import dev.kelvin.runtime.LocalMember;
 import dev.kelvin.runtime.Node;
+import dev.kelvin.store.model.Effort;
 import dev.kelvin.store.model.RevisionSkips;
 import dev.kelvin.trace.Trace;
 import dev.kelvin.watch.WatchRequest;
@@ -180,32 +182,52 @@ public class WatchRoutes {
             exchange,
             () -> {
               if (known) {
-                guarded(context, () -> begin(context, wanted));
+                guarded(context, () -> checkHistory(context, wanted, exchange));
               } else {
                 // Either this node lags, or the whole cluster is at an earlier revision than the
                 // client. A linearizable read finds out which.
                 requests
                     .admission()
-                    .barrier(exchange, () -> guarded(context, () -> goOn(context, wanted)));
+                    .barrier(
+                        exchange, () -> guarded(context, () -> goOn(context, wanted, exchange)));
               }
             });
   }
 
-  private void goOn(RoutingContext context, Wanted wanted) {
+  private void goOn(RoutingContext context, Wanted wanted, Exchange exchange) {
     long revision = member().reader().revision();
     if (wanted.watch.start() > revision + 1) {
       throw new Problem(410, "the data are of an earlier time than what was heard of: begin anew")
           .with("revision", revision)
           .exception();
     }
-    begin(context, wanted);
+    checkHistory(context, wanted, exchange);
+  }
+
+  private void checkHistory(RoutingContext context, Wanted wanted, Exchange exchange) {
+    var member = member();
+    long start = wanted.watch.start();
+    if (start == 0 || start >= member.reader().compactRevision()) {
+      begin(context, wanted, false);
+      return;
+    }
+    requests
+        .store(exchange)
+        .inPool(
+            Effort.SHORT,
+            exchange,
+            _ -> member.watches().mayResume(wanted.watch),
+            resumes -> guarded(context, () -> begin(context, wanted, resumes)));
   }
 
   private LocalMember member() {
     return node.member().orElseThrow(() -> Problem.of(ApiError.STOPPED).exception());
   }
 
-  private void begin(RoutingContext context, Wanted wanted) {
+  /**
+   * @param resumes whether the watch has missed none of the compacted revisions
+   */
+  private void begin(RoutingContext context, Wanted wanted, boolean resumes) {
     if (context.response().closed()) {
       // The client has gone while its request waited. Vert.x would never call the end handler.
       return;
@@ -214,7 +236,7 @@ public class WatchRoutes {
     var member = member();
     var reader = member.reader();
     var share = requests.shares().of(wanted.caller);
-    long kept = Math.max(reader.compactRevision(), share.firstWatchedRevision());
+    long kept = Math.max(resumes ? 0 : reader.compactRevision(), share.firstWatchedRevision());
     long compacted = RevisionSkips.of(reader.journal()).endOf(Math.max(watch.start(), kept));
     if (watch.start() > 0 && watch.start() < compacted) {
       throw new Problem(410, EventStream.COMPACTED)

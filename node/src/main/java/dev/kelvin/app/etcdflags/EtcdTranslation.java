@@ -99,6 +99,7 @@ public final class EtcdTranslation {
     defaults.put(ServerOption.BUMP_REVISION, value("0"));
     defaults.put(ServerOption.AUTO_COMPACTION_RETENTION, value("0"));
     defaults.put(ServerOption.RESUME_COMPACTED_WATCHES, value("false"));
+    defaults.put(ServerOption.SPREAD_CONNECTIONS, value("false"));
     defaults.put(ServerOption.LOG_FORMAT, value("etcd"));
     defaults.put(ServerOption.LOG_OUTPUT, value("stderr"));
     return defaults;

@@ -330,6 +330,7 @@ public class Metrics {
         "Leases whose time was over, ended by this member as leader.",
         measures.leasesExpired());
     page.histogram("etcd_debugging_lease_ttl_total", "Seconds of leases granted.", store.ttls());
+    ClientMetrics.write(page, measures.clients());
   }
 
   private void peers(Exposition page, Map<Long, PeerMeter> peers) {

@@ -2,6 +2,7 @@ package dev.kelvin.app.options;
 
 import dev.kelvin.api.check.Limits;
 import dev.kelvin.compaction.AutoCompaction;
+import dev.kelvin.config.ClientSettings;
 import dev.kelvin.config.DamageSettings;
 import dev.kelvin.config.MembershipRules;
 import dev.kelvin.config.ReplicationSettings;
@@ -118,7 +119,9 @@ public final class OptionParser {
         replication(sizes.logRetentionBytes()),
         limits(storage.quotaBytes()),
         get(ServerOption.WATCH_PROGRESS_NOTIFY_INTERVAL, OptionParser::progressInterval),
-        get(ServerOption.RESUME_COMPACTED_WATCHES, OptionParser::bool),
+        new ClientSettings(
+            get(ServerOption.RESUME_COMPACTED_WATCHES, OptionParser::bool),
+            get(ServerOption.SPREAD_CONNECTIONS, OptionParser::bool)),
         compaction,
         memory(),
         storage,

@@ -5,6 +5,7 @@ import dev.kelvin.api.etcd.ConnectionSettings;
 import dev.kelvin.api.rest.BrowserRules;
 import dev.kelvin.compaction.AutoCompaction;
 import dev.kelvin.config.AdvertisedAddresses;
+import dev.kelvin.config.ClientSettings;
 import dev.kelvin.config.DamageSettings;
 import dev.kelvin.config.GuardSettings;
 import dev.kelvin.config.ReplicationSettings;
@@ -66,7 +67,7 @@ public record Options(
     ReplicationSettings replication,
     Limits limits,
     Duration watchProgressInterval,
-    boolean resumeCompactedWatches,
+    ClientSettings clients,
     AutoCompaction autoCompaction,
     Optional<MemoryShares> memory,
     StorageSettings storage,
@@ -141,7 +142,8 @@ public record Options(
         + watchProgressInterval.toMillis()
         + "ms auto-compaction="
         + autoCompaction
-        + (resumeCompactedWatches ? "" : " resume-compacted-watches=false")
+        + (clients.resumeCompactedWatches() ? "" : " resume-compacted-watches=false")
+        + (clients.spreadConnections() ? "" : " spread-connections=false")
         + " quota-backend-bytes="
         + limits.quotaBytes()
         + (replication.shortcuts() ? "" : " raft-shortcuts=false")

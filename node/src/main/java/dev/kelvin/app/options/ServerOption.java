@@ -78,6 +78,11 @@ public enum ServerOption {
       "",
       "Without TLS, serve keys over HTTP only for these host names, or * for all. Default: with users"
           + " all, and otherwise those that no web page can have."),
+  SPREAD_CONNECTIONS(
+      "spread-connections",
+      "true|false",
+      "true",
+      "Ask some clients to connect again while other members have fewer connections."),
   GRPC_KEEPALIVE_MIN_TIME(
       "grpc-keepalive-min-time",
       "DURATION",

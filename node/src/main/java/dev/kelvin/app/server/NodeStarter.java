@@ -124,7 +124,7 @@ public final class NodeStarter {
         options.replication(),
         options.storage(),
         options.autoCompaction(),
-        options.resumeCompactedWatches(),
+        options.clients(),
         first.restoration(),
         tls.peer(),
         options.guards(),

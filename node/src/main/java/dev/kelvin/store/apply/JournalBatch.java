@@ -7,6 +7,7 @@ import dev.kelvin.proto.history.Author;
 import dev.kelvin.proto.history.HoldRequest;
 import dev.kelvin.proto.history.JournalPosition;
 import dev.kelvin.proto.history.JournalRecord;
+import dev.kelvin.proto.history.LeaseExpiry;
 import dev.kelvin.proto.history.Mark;
 import dev.kelvin.proto.journal.JournalState;
 import dev.kelvin.proto.migration.MigrationPhase;
@@ -198,7 +199,14 @@ final class JournalBatch {
   }
 
   /** Notes the author of a revision. It takes a row only if the one before has another. */
-  void author(long revision, String user, Author.Cause cause) {
+  void author(long revision, String user, Author.Cause cause, @Nullable LeaseExpiry expiry) {
+    if (expiry != null && Journals.hasAuthors(state)) {
+      // The row is for this revision alone, so the next one needs a row, too.
+      state.clearLastAuthor();
+      var author = Author.newBuilder().setCause(cause).setExpiry(expiry).build();
+      rows.put(RowFormat.numbered(RowFormat.AUTHOR, revision), author.toByteArray());
+      return;
+    }
     var last = state.getLastAuthor();
     boolean same = state.hasLastAuthor() && last.getCause() == cause && last.getUser().equals(user);
     if (!same && Journals.hasAuthors(state)) {

@@ -131,6 +131,9 @@ final class LeaseCommands {
   Outcome expire(LeaseCommand.Expire command, long term) {
     revisions.cause(Author.Cause.LEASE_EXPIRY);
     var refusal = refuse(command, term);
+    if (refusal == null) {
+      command.why().ifPresent(revisions::expiry);
+    }
     if (refusal == null && !end(command.lease())) {
       refusal = ApiError.LEASE_NOT_FOUND;
     }

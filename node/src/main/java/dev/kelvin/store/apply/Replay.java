@@ -142,6 +142,9 @@ final class Replay {
       case EVENT -> {
         var author = entry.hasAuthor() || mirroring ? entry.getAuthor() : migration;
         applier.revisions().author(author.getUser(), author.getCause());
+        if (author.hasExpiry()) {
+          applier.revisions().expiry(author.getExpiry());
+        }
         applier.revisions().write(joined(entry.getEvent()));
         begun = null;
       }

@@ -2,6 +2,7 @@ package dev.kelvin.store.apply;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.proto.history.Author;
+import dev.kelvin.proto.history.LeaseExpiry;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.store.command.Command;
 import dev.kelvin.store.model.Change;
@@ -37,6 +38,8 @@ final class Revisions {
   private String user = "";
 
   private Author.Cause cause = Author.Cause.REQUEST;
+
+  private @Nullable LeaseExpiry expiry;
 
   /** Number of changes that the current revision has so far. */
   private int changes;
@@ -83,6 +86,11 @@ final class Revisions {
   void author(String name, Author.Cause how) {
     user = name;
     cause = how;
+    expiry = null;
+  }
+
+  void expiry(LeaseExpiry why) {
+    expiry = why;
   }
 
   void cause(Author.Cause how) {
@@ -137,7 +145,7 @@ final class Revisions {
     tenants.write(key, version, previous, tenant);
     state.write(key, version, previous);
     if (changes == 0) {
-      journal.author(version.mod(), user, cause);
+      journal.author(version.mod(), user, cause, expiry);
     }
     if (told != null) {
       told.add(change(key, version, previous));

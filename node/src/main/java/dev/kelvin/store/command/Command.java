@@ -9,7 +9,8 @@ import dev.kelvin.auth.Principal;
  *
  * <p>Layout, big-endian, with sizes in bytes: format version (1), kind (1), origin member (8),
  * origin incarnation (8), request number (8), length of the extension (2), the extension itself,
- * payload (the rest). The extension is empty in version 1. In version 2 it is the client: auth
+ * payload (the rest). In version 1, only an expiry has an extension: its explanation, which earlier
+ * releases skip and this one counts as a part of the payload. In version 2 it is the client: auth
  * revision (8), name of the user in UTF-8 (the rest).
  *
  * @param version format version of the header, from 1

@@ -143,11 +143,19 @@ public final class CommandCodec {
     LONG.set(data, 2, origin);
     LONG.set(data, 10, incarnation);
     LONG.set(data, 18, request);
-    data[EXTENSION] = (byte) (extension.length >> 8);
-    data[EXTENSION + 1] = (byte) extension.length;
+    int extensionBytes =
+        isExplained(version, kind)
+            ? Math.max(0, payload.length - LeaseCommand.Expire.FIXED_BYTES)
+            : extension.length;
+    data[EXTENSION] = (byte) (extensionBytes >> 8);
+    data[EXTENSION + 1] = (byte) extensionBytes;
     System.arraycopy(extension, 0, data, HEADER, extension.length);
     System.arraycopy(payload, 0, data, HEADER + extension.length, payload.length);
     return data;
+  }
+
+  private static boolean isExplained(int version, CommandKind kind) {
+    return version == 1 && kind == CommandKind.LEASE_EXPIRE;
   }
 
   private static byte[] extension(Principal client) {
@@ -178,7 +186,8 @@ public final class CommandCodec {
       throw new UnknownFormatException(
           "entry with a command of kind " + (data[1] & 0xff) + UnknownFormatException.REMEDY);
     }
-    int payload = HEADER + ((data[EXTENSION] & 0xff) << 8 | data[EXTENSION + 1] & 0xff);
+    int extensionBytes = (data[EXTENSION] & 0xff) << 8 | data[EXTENSION + 1] & 0xff;
+    int payload = HEADER + (isExplained(version, kind) ? 0 : extensionBytes);
     if (payload > data.length || version > 1 && payload < HEADER + Long.BYTES) {
       throw new UnknownFormatException("command header does not fit its entry");
     }

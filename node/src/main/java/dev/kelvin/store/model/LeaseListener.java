@@ -16,6 +16,23 @@ public interface LeaseListener {
   /** Called after a snapshot has replaced the whole state. */
   void replaced();
 
+  default LeaseListener andThen(LeaseListener next) {
+    var first = this;
+    return new LeaseListener() {
+      @Override
+      public void changed(List<LeaseChange> changes) {
+        first.changed(changes);
+        next.changed(changes);
+      }
+
+      @Override
+      public void replaced() {
+        first.replaced();
+        next.replaced();
+      }
+    };
+  }
+
   /** Ignores all changes. */
   LeaseListener NOBODY =
       new LeaseListener() {

@@ -38,8 +38,8 @@ public record RevisionSkips(List<RevisionSkip> all) {
   }
 
   /**
-   * Returns the end of the first skip that ends after a revision; 0 if there is none. Skips without a
-   * change between them count as one.
+   * Returns the end of the first skip that ends after a revision; 0 if there is none. Skips without
+   * a change between them count as one.
    */
   public long endAfter(long revision) {
     return all.stream()

@@ -1,6 +1,7 @@
 package dev.kelvin.store.scan;
 
 import dev.kelvin.proto.history.Author;
+import dev.kelvin.store.model.LeaseExpiries;
 import dev.kelvin.store.rocks.RowFormat;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -24,7 +25,19 @@ public final class AuthorRows {
 
   /** Returns empty for a revision before the last compaction, whose row may be gone. */
   public Optional<Author> of(long revision) {
-    return revision < source.compact() ? Optional.empty() : ofHeld(revision);
+    return revision < source.compact()
+        ? Optional.empty()
+        : ofHeld(revision).map(AuthorRows::inWords);
+  }
+
+  private static Author inWords(Author author) {
+    if (!author.hasExpiry()) {
+      return author;
+    }
+    var expiry = author.getExpiry();
+    return author.toBuilder()
+        .setExpiry(expiry.toBuilder().setExplanation(LeaseExpiries.explanation(expiry)))
+        .build();
   }
 
   /** As {@link #of}, for a revision whose rows are known to be there. */

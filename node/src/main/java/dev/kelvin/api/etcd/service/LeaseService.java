@@ -83,7 +83,12 @@ public final class LeaseService {
             requests.access(),
             Callers.current(headers),
             answers);
-    opened.begin(() -> open.remove(opened));
+    var movable = OpenStreams.offerMove(opened, headers, opened::hasTimeToMove);
+    opened.begin(
+        () -> {
+          movable.run();
+          open.remove(opened);
+        });
     open.add(opened, needsLeader);
     return opened;
   }

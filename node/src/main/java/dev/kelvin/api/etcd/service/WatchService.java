@@ -91,10 +91,12 @@ public final class WatchService {
     var ticks =
         PeriodicTask.start(
             timer, interval + jitter, "A watch's progress notification", opened::progressDue);
+    var movable = OpenStreams.offerMove(opened, headers, stream.get()::isResumable);
     opened.begin(
         stream.get(),
         () -> {
           ticks.cancel(false);
+          movable.run();
           open.remove(opened);
         });
     open.add(opened, needsLeader);

@@ -10,6 +10,7 @@ import dev.kelvin.api.etcd.wire.GrpcStream;
 import dev.kelvin.api.etcd.wire.ResponseEncoder;
 import dev.kelvin.api.etcd.wire.Statuses;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.lease.Holder;
 import dev.kelvin.lease.LeaseQuery;
 import dev.kelvin.lease.LeaseTimes;
 import dev.kelvin.login.Caller;
@@ -17,6 +18,7 @@ import dev.kelvin.memory.Reservation;
 import dev.kelvin.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kelvin.runtime.Node;
+import dev.kelvin.transport.GrpcConnection;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.util.ArrayList;
@@ -34,6 +36,10 @@ public final class KeepAliveCall extends ServerCall.Listener<byte[]>
    */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+  /** A client takes up to a second to renew on a new stream. */
+  private static final long MIN_MOVABLE_TTL_SECONDS = 5;
+
+  private final GrpcStream http2 = GrpcStream.current();
   private final RequestWindow window;
   private final Executor executor;
   private final Node node;
@@ -62,6 +68,11 @@ public final class KeepAliveCall extends ServerCall.Listener<byte[]>
 
   private boolean halfClosed;
 
+  /** Null before the first renewal. */
+  private Holder holder;
+
+  private volatile boolean hasShortLease;
+
   public KeepAliveCall(
       ServerCall<byte[], byte[]> call,
       Reservation unreadMemory,
@@ -79,7 +90,7 @@ public final class KeepAliveCall extends ServerCall.Listener<byte[]>
     this.caller = caller;
     this.answers = answers;
     outbox = new SendQueue(call, executor, this);
-    GrpcStream.current().trace().identify(() -> access.user(this.caller));
+    http2.trace().identify(() -> access.user(this.caller));
   }
 
   /**
@@ -155,6 +166,13 @@ public final class KeepAliveCall extends ServerCall.Listener<byte[]>
             .setHeader(answers.header(reader.revision()))
             .setID(lease);
     var times = member.get().leaseTimes();
+    var holders = member.get().leaseHolders();
+    if (holder == null) {
+      holder =
+          holders.holder(
+              access.user(caller), http2.trace().address(), GrpcConnection.of(http2.channel()));
+    }
+    var renewal = holders.begin(lease, holder);
     times.ask(
         new LeaseQuery(lease, true),
         System.nanoTime() - answeredNanos < PAUSE_NANOS,
@@ -162,16 +180,26 @@ public final class KeepAliveCall extends ServerCall.Listener<byte[]>
         new LeaseTimes.Answer() {
           @Override
           public void done(LeaseQuery.Times known) {
+            renewal.granted(known.seconds());
+            if (known.seconds() > 0 && known.seconds() < MIN_MOVABLE_TTL_SECONDS) {
+              hasShortLease = true;
+            }
             outbox.answer(response.setTTL(known.seconds()).build());
             answered();
           }
 
           @Override
           public void refused(ApiError refusal) {
+            renewal.failed();
             end(refusal);
             answered();
           }
         });
+  }
+
+  /** Whether the leases of this stream outlast its move to another member. Any thread. */
+  public boolean hasTimeToMove() {
+    return !hasShortLease;
   }
 
   private void answered() {

@@ -1,13 +1,17 @@
 package dev.kelvin.api.etcd.stream;
 
+import dev.kelvin.api.etcd.wire.GrpcStream;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.runtime.LocalMember;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.task.PeriodicTask;
+import dev.kelvin.transport.GrpcConnection;
+import io.grpc.Metadata;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
 
 /**
  * Ends the open streams of clients. When the node stops, their clients get an error that makes them
@@ -23,6 +27,9 @@ public final class OpenStreams {
    * memory.
    */
   private static final long STUCK_MILLIS = 20_000;
+
+  private static final Metadata.Key<String> CLIENT_VERSION =
+      Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER);
 
   /** An open stream. It can be ended on any thread, and several times. */
   interface Stream {
@@ -68,6 +75,31 @@ public final class OpenStreams {
 
   public void remove(Stream stream) {
     streams.remove(stream);
+  }
+
+  /**
+   * Tells the connection of the call that is beginning whether it can move with this stream.
+   *
+   * @return takes that back
+   */
+  public static Runnable offerMove(Stream stream, Metadata headers, BooleanSupplier resumable) {
+    // Only Go's client sends this, and only it is known to hide the end of a stream.
+    boolean resumes = headers.containsKey(CLIENT_VERSION);
+    var offer =
+        new GrpcConnection.Stream() {
+          @Override
+          public boolean isResumable() {
+            return resumes && resumable.getAsBoolean();
+          }
+
+          @Override
+          public void endForMove() {
+            stream.end(ApiError.MOVED);
+          }
+        };
+    return GrpcConnection.of(GrpcStream.current().channel())
+        .map(connection -> connection.add(offer))
+        .orElse(() -> {});
   }
 
   /** Ends all streams except the brief ones, also those that are opened later. */

@@ -3,6 +3,7 @@ package dev.kelvin.api.etcd.wire;
 import dev.kelvin.login.Caller;
 import dev.kelvin.owner.Owner;
 import dev.kelvin.transport.ClientConnection;
+import dev.kelvin.transport.GrpcConnection;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
@@ -47,7 +48,13 @@ final class ConnectionOwner extends Http2FrameListenerDecorator {
             return handler.connection().numActiveStreams();
           }
         });
+    GrpcConnection.begin(context.channel(), () -> ping(context));
     super.onSettingsRead(context, settings);
+  }
+
+  private void ping(ChannelHandlerContext context) {
+    var _ = handler.encoder().writePing(context, false, 0, context.newPromise());
+    context.flush();
   }
 
   /** A client can then safely repeat the calls that have not arrived. */

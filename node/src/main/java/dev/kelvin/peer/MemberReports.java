@@ -1,0 +1,110 @@
+package dev.kelvin.peer;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.kelvin.proto.report.ConnectionCounts;
+import dev.kelvin.proto.report.MemberReport;
+import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.Member;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Exchanges reports about clients with the other members. Any report can get lost, so only
+ * explanations and the spread of connections may depend on them. Thread-safe.
+ */
+@NullMarked
+public final class MemberReports {
+  /** A member reports at least so often. */
+  public static final long PERIOD_MILLIS = 1000;
+
+  private static final long ABSENT_MILLIS = 3 * PERIOD_MILLIS;
+
+  /**
+   * A member that reports.
+   *
+   * @param sinceMillis since when it has done so without a break
+   */
+  public record Presence(
+      long process, long sinceMillis, long lastMillis, ConnectionCounts connections) {}
+
+  private final long self;
+  private final long process = ThreadLocalRandom.current().nextLong();
+  private final Consumer<PeerMessage> transport;
+  private final Supplier<ClusterState> cluster;
+  private final Supplier<ConnectionCounts> connections;
+  private final LongSupplier clockMillis;
+  private final Map<Long, Presence> members = new ConcurrentHashMap<>();
+
+  public MemberReports(
+      long self,
+      Consumer<PeerMessage> transport,
+      Supplier<ClusterState> cluster,
+      Supplier<ConnectionCounts> connections,
+      LongSupplier clockMillis) {
+    this.self = self;
+    this.transport = transport;
+    this.cluster = cluster;
+    this.connections = connections;
+    this.clockMillis = clockMillis;
+  }
+
+  /** Tells all members the number of connections. Call this every {@link #PERIOD_MILLIS}. */
+  public void announce() {
+    var ids = cluster.get().members().stream().map(Member::id).toList();
+    members.keySet().retainAll(ids);
+    var report =
+        MemberReport.newBuilder().setProcess(process).setConnections(connections.get()).build();
+    note(self, report);
+    send(report);
+  }
+
+  /** Sends a report to all other members. */
+  public void send(MemberReport report) {
+    var bytes = report.toByteString();
+    for (var member : cluster.get().members()) {
+      if (member.id() != self) {
+        transport.accept(new PeerMessage.Report(self, member.id(), bytes));
+      }
+    }
+  }
+
+  /** Returns the report; an empty one if it is damaged. */
+  public MemberReport receive(PeerMessage.Report message) {
+    try {
+      var report = MemberReport.parseFrom(message.report());
+      if (report.hasConnections()) {
+        note(message.from(), report);
+      }
+      return report;
+    } catch (InvalidProtocolBufferException e) {
+      return MemberReport.getDefaultInstance();
+    }
+  }
+
+  private void note(long member, MemberReport report) {
+    long now = clockMillis.getAsLong();
+    long sinceMillis =
+        presence(member)
+            .filter(known -> known.process == report.getProcess())
+            .map(Presence::sinceMillis)
+            .orElse(now);
+    members.put(
+        member, new Presence(report.getProcess(), sinceMillis, now, report.getConnections()));
+  }
+
+  /** Empty if the member is down, cut off, or of a release that does not report. */
+  public Optional<Presence> presence(long member) {
+    return Optional.ofNullable(members.get(member))
+        .filter(known -> clockMillis.getAsLong() - known.lastMillis < ABSENT_MILLIS);
+  }
+
+  public long nowMillis() {
+    return clockMillis.getAsLong();
+  }
+}

@@ -1,0 +1,125 @@
+package dev.kelvin.transport;
+
+import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A client's gRPC connection, for work outside its calls: finding out why the client is silent, and
+ * asking it to connect again. Thread-safe.
+ */
+@NullMarked
+public final class GrpcConnection implements Spreading.Connection {
+  private static final AttributeKey<GrpcConnection> KEY =
+      AttributeKey.valueOf(GrpcConnection.class, "grpc");
+
+  /** A stream that its client opens again when it ends. */
+  public interface Stream {
+    /** Whether the client would then go on without its application's notice. Can read the disk. */
+    boolean isResumable();
+
+    void endForMove();
+  }
+
+  /** What has come of a ping. */
+  public enum Echo {
+    ANSWERED,
+    /** The host has taken it, but the process does not answer. */
+    UNANSWERED,
+    UNDELIVERED,
+    CLOSED
+  }
+
+  private final Channel channel;
+  private final ClientConnection counted;
+  private final String host;
+  private final Runnable ping;
+  private final Set<Stream> streams = ConcurrentHashMap.newKeySet(2);
+  private volatile boolean pinged;
+  private volatile long pingedNanos;
+  private volatile boolean moved;
+
+  private GrpcConnection(Channel channel, ClientConnection counted, Runnable ping) {
+    this.channel = channel;
+    this.counted = counted;
+    this.ping = ping;
+    host = ClientAddresses.of(channel).getHost();
+  }
+
+  /**
+   * Notes that a connection speaks gRPC. Ignores channels within the process.
+   *
+   * @param ping runs on the event loop
+   */
+  public static void begin(Channel channel, Runnable ping) {
+    ClientConnection.of(channel)
+        .ifPresent(
+            counted -> channel.attr(KEY).setIfAbsent(new GrpcConnection(channel, counted, ping)));
+  }
+
+  public static Optional<GrpcConnection> of(Channel channel) {
+    return Optional.ofNullable(channel.attr(KEY).get());
+  }
+
+  /** Sends a ping, unless the client has not answered the last one. */
+  public void ping() {
+    if (channel.isOpen() && (!pinged || hasAnswered())) {
+      pingedNanos = System.nanoTime();
+      pinged = true;
+      channel.eventLoop().execute(ping);
+    }
+  }
+
+  private boolean hasAnswered() {
+    return counted.readNanos - pingedNanos > 0;
+  }
+
+  /** Tells what has come of the last ping. Can read a file of the system. */
+  public Echo echo(SendQueues queues) {
+    if (!channel.isOpen()) {
+      return Echo.CLOSED;
+    }
+    if (hasAnswered()) {
+      return Echo.ANSWERED;
+    }
+    return queues.isUnacknowledged(channel) ? Echo.UNDELIVERED : Echo.UNANSWERED;
+  }
+
+  /** Lets a stream have a say in whether the connection moves. The result takes that back. */
+  public Runnable add(Stream stream) {
+    streams.add(stream);
+    return () -> streams.remove(stream);
+  }
+
+  @Override
+  public String host() {
+    return host;
+  }
+
+  @Override
+  public boolean isStreaming() {
+    return counted.isStreaming();
+  }
+
+  @Override
+  public boolean tryMove() {
+    if (moved || !channel.isOpen() || !streams.stream().allMatch(Stream::isResumable)) {
+      return false;
+    }
+    moved = true;
+    var resumable = List.copyOf(streams);
+    channel
+        .eventLoop()
+        .execute(
+            () -> {
+              // grpc-java sends GOAWAY, and closes when the last call has ended.
+              var _ = channel.close();
+              resumable.forEach(Stream::endForMove);
+            });
+    return true;
+  }
+}
