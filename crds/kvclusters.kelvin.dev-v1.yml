@@ -1964,6 +1964,14 @@ spec:
                 - name
                 - survivor
                 type: object
+              replaceUnreachableAfter:
+                description: 'How long the Kubernetes node of a member may be unreachable
+                  before the member is replaced on another one, and its volume claim
+                  is deleted. For example 90s, 30m or 2h, or never. All other voters
+                  must be healthy, and the operator needs the right to list Kubernetes
+                  nodes. Default: 10m.'
+                pattern: ^(never|[1-9][0-9]{0,4}[smh])$
+                type: string
               replicas:
                 default: 3
                 description: 'Number of members: 1, 3, 5 or 7. A cluster of 3 tolerates
@@ -2186,17 +2194,19 @@ spec:
                   size:
                     default: 10Gi
                     description: Size of each member's volume, or of its ephemeral
-                      storage. The members refuse writes before they exceed it. You
-                      can increase it if the storage class allows volumes to be expanded.
-                      You can reduce it to status.storageCapacity, because no volume
-                      can shrink.
+                      storage. The members refuse writes before they exceed it. Volumes
+                      grow if their storage class allows it. Otherwise, and for a
+                      smaller size, the members move to new volumes one at a time.
+                      A smaller size must be at least three times that of the store.
                     maxLength: 32
                     minLength: 1
                     pattern: ^[0-9]+(\.[0-9]+)?(Ki|Mi|Gi|Ti|Pi|k|M|G|T|P)?B?$
                     type: string
                   storageClassName:
-                    description: 'Storage class of the volumes. Default: that of the
-                      Kubernetes cluster. Cannot be changed.'
+                    description: Storage class of the volumes. If you change it, the
+                      members move to new volumes one at a time, and the old claims
+                      are deleted. Without this field, existing volumes stay, and
+                      new ones have the default class of the Kubernetes cluster.
                     maxLength: 253
                     minLength: 1
                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
@@ -2222,10 +2232,6 @@ spec:
                     type: string
                 type: object
                 x-kubernetes-validations:
-                - message: 'storage.storageClassName cannot be changed: create another
-                    KvCluster and move the data there'
-                  rule: has(self.storageClassName) == has(oldSelf.storageClassName)
-                    && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)
                 - message: 'storage.ephemeral cannot be changed: create another KvCluster
                     and move the data there'
                   rule: has(self.ephemeral) == has(oldSelf.ephemeral) && (!has(self.ephemeral)
@@ -2729,7 +2735,7 @@ spec:
                     type: string
                   kind:
                     description: Found (the bootstrap), Replace, ScaleUp, ScaleDown,
-                      ResizeVolumes, Rollout, Recover or Hibernate.
+                      ResizeVolumes, Rollout, MoveVolumes, Recover or Hibernate.
                     type: string
                   members:
                     description: Number of members that the cluster is to have during
@@ -2832,8 +2838,7 @@ spec:
                     type: string
                 type: object
               storageCapacity:
-                description: Capacity of the largest volume. storage.size cannot be
-                  smaller.
+                description: Capacity of the largest volume.
                 maxLength: 32
                 type: string
               version:
@@ -2853,14 +2858,10 @@ spec:
             it'
           rule: self.?status.observedGeneration.orValue(-1) >= 0 || self.metadata.name.matches('^[a-z]([-a-z0-9]{0,50}[a-z0-9])?$')
         - fieldPath: .spec.storage.size
-          message: 'storage.size can grow, not shrink: a volume cannot be made smaller'
-          messageExpression: '''storage.size can grow, not shrink: a volume cannot
-            be made smaller'' + (has(self.status) && has(self.status.storageCapacity)
-            ? '' than the '' + self.status.storageCapacity + '' it has'' : '''')'
+          message: storage.size cannot shrink below 128Mi, which a member needs
           rule: has(self.spec.storage.ephemeral) || !isQuantity(self.spec.storage.size.replace('B',
             '')) || quantity(self.spec.storage.size.replace('B', '')).compareTo(quantity(oldSelf.spec.storage.size.replace('B',
-            ''))) >= 0 || has(self.status) && has(self.status.storageCapacity) &&
-            quantity(self.spec.storage.size.replace('B', '')).compareTo(quantity(self.status.storageCapacity))
+            ''))) >= 0 || quantity(self.spec.storage.size.replace('B', '')).compareTo(quantity('128Mi'))
             >= 0
         - fieldPath: .spec.clusterFormat
           message: 'clusterFormat 1 is for a new KvCluster, or for one whose status

@@ -32,11 +32,12 @@ crds:
   install: true
 
 rbac:
-  # Whether the operator may list storage classes. It needs this right to enlarge volumes. If watchNamespaces is set, this
-  # is by default its only right in the whole Kubernetes cluster.
+  # Whether the operator may list storage classes. Without this right, members move to new volumes instead of expanding
+  # theirs. If watchNamespaces is set, this is by default its only right in the whole Kubernetes cluster.
   storageClasses: true
-  # Whether the operator may list Kubernetes nodes. It needs this right to report a majority of members on one of them or in
-  # one zone. Null: true, unless watchNamespaces is set.
+  # Whether the operator may list Kubernetes nodes and read PersistentVolumes. It needs these rights to replace a member
+  # whose Kubernetes node is unreachable, and to report a majority of members on one of them or in one zone.
+  # Null: true, unless watchNamespaces is set.
   nodes: null
   # Whether Kubernetes' roles admin and edit may change the KvClusters of their namespace, and view may read them. The
   # roles for this are cluster roles. With watchNamespaces and without storageClasses, the chart does not create them.

@@ -94,7 +94,7 @@ rules:
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
   verbs: [get, list, watch, create, patch, delete]
-# They migrate and back up clusters.
+# They migrate and back up clusters, and try out new volumes.
 - apiGroups: [apps]
   resources: [deployments]
   verbs: [get, list, create, patch, delete]
@@ -122,10 +122,14 @@ rules:
 - apiGroups: [storage.k8s.io]
   resources: [storageclasses]
   verbs: [list]
-# Whether members could be spread better.
+# Whether members could be spread better, and whether their Kubernetes nodes are unreachable.
 - apiGroups: [""]
   resources: [nodes]
   verbs: [list]
+# Whether the volume of a pod is tied to such a Kubernetes node.
+- apiGroups: [""]
+  resources: [persistentvolumes]
+  verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -91,10 +91,14 @@ rules:
   verbs: [list]
 {{- end }}
 {{- if $nodes }}
-# Whether members could be spread better.
+# Whether members could be spread better, and whether their Kubernetes nodes are unreachable.
 - apiGroups: [""]
   resources: [nodes]
   verbs: [list]
+# Whether the volume of a pod is tied to such a Kubernetes node.
+- apiGroups: [""]
+  resources: [persistentvolumes]
+  verbs: [get]
 {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

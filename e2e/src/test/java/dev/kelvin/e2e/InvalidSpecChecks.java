@@ -58,6 +58,7 @@ abstract class InvalidSpecChecks {
         "{\"version\": \"1\", \"image\": \"a:1\"}| set version or image, not both",
         "{\"replica\": 3}| unknown field \"spec.replica\"",
         "{\"storage\": {\"ephemeral\": \"Memory\", \"storageClassName\": \"a\"}}| leave it away with storage.ephemeral",
+        "{\"replaceUnreachableAfter\": \"10\"}| spec.replaceUnreachableAfter",
         "{\"storage\": {\"size\": \"much\"}}| spec.storage.size",
         "{\"recovery\": {\"name\": \"r\", \"survivor\": \"other-0\"}}| recovery.survivor must be a pod of this cluster",
         "{\"node\": {\"electionTimeout\": \"soon\"}}| spec.node.electionTimeout",
@@ -149,21 +150,13 @@ abstract class InvalidSpecChecks {
 
   @Test
   void changesOfImmutableFieldsAreRefused() {
-    var shrunk = refused("{\"storage\": {\"size\": \"1Gi\"}}");
-    assertTrue(shrunk.contains("storage.size can grow, not shrink"), shrunk);
-    var moved = refused("{\"storage\": {\"size\": \"2Gi\", \"storageClassName\": \"other\"}}");
-    assertTrue(moved.contains("storage.storageClassName cannot be changed"), moved);
+    var shrunk = refused("{\"storage\": {\"size\": \"2Mi\"}}");
+    assertTrue(shrunk.contains("storage.size cannot shrink below 128Mi"), shrunk);
+    var moved = refused("{\"storage\": {\"size\": \"2Gi\", \"ephemeral\": \"Disk\"}}");
+    assertTrue(moved.contains("storage.ephemeral cannot be changed"), moved);
     var scaled = SCENARIO.attempt("scale kv/demo --replicas 4");
     assertNotEquals(0, scaled.exit());
     assertTrue(scaled.output().contains("replicas must be 1, 3, 5 or 7"), scaled.output());
-  }
-
-  @Test
-  void aSizeTypedTooLargeCanBeTakenBackToWhatTheVolumesHave() {
-    CLUSTER.patch("{\"storage\": {\"size\": \"100Ti\"}}");
-    CLUSTER.patch("{\"storage\": {\"size\": \"2Gi\"}}");
-    var shrunk = refused("{\"storage\": {\"size\": \"1Gi\"}}");
-    assertTrue(shrunk.contains("a volume cannot be made smaller than the 2Gi it has"), shrunk);
   }
 
   @Test

@@ -32,8 +32,10 @@ final class ThreeNodes implements BeforeAllCallback, AfterAllCallback {
   static final List<String> AGENTS = List.of("machine-1", "machine-2");
   static final List<String> NODES = List.of(SERVER, AGENTS.getFirst(), AGENTS.getLast());
 
-  /** Has volumes of 1Gi, one for each node and one for backups. */
+  /** Has volumes that follow their pods. */
   static final String STORAGE_CLASS = "follows";
+
+  private static final int VOLUMES_PER_NODE = 5;
 
   private static final String SHARED = "/shared-volumes";
 
@@ -91,7 +93,7 @@ final class ThreeNodes implements BeforeAllCallback, AfterAllCallback {
     }
     kubernetes = new Kubernetes(Kubernetes.kubeconfig(server));
     Parallel.run(NODES.size(), NODES.size(), i -> complete(NODES.get(i)));
-    volumes(kubernetes.shell());
+    addStorageClass(STORAGE_CLASS, false);
   }
 
   /** Waits until a container is a node, and gives it the images. */
@@ -121,7 +123,12 @@ final class ThreeNodes implements BeforeAllCallback, AfterAllCallback {
     };
   }
 
-  private void volumes(Shell shell) {
+  /**
+   * Adds a class with volumes of 1Gi, each of which can be claimed once.
+   *
+   * @param local whether only one node can mount each
+   */
+  void addStorageClass(String name, boolean local) {
     var objects = new StringBuilder();
     objects.append(
         """
@@ -129,25 +136,35 @@ final class ThreeNodes implements BeforeAllCallback, AfterAllCallback {
         kind: StorageClass
         metadata: {name: %s}
         provisioner: kubernetes.io/no-provisioner
+        volumeBindingMode: %s
         """
-            .formatted(STORAGE_CLASS));
-    for (var name : Stream.concat(NODES.stream(), Stream.of("backups")).toList()) {
-      exec(SERVER, "mkdir -p -m 777 %s/%s".formatted(SHARED, name));
-      objects.append(
-          """
-          ---
-          apiVersion: v1
-          kind: PersistentVolume
-          metadata: {name: %s}
-          spec:
-            storageClassName: %s
-            capacity: {storage: 1Gi}
-            accessModes: [ReadWriteOnce]
-            hostPath: {path: %s/%s}
-          """
-              .formatted(name, STORAGE_CLASS, SHARED, name));
+            .formatted(name, local ? "WaitForFirstConsumer" : "Immediate"));
+    var paths = new ArrayList<String>();
+    for (var node : NODES) {
+      var affinity =
+          "{required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [%s]}]}]}}"
+              .formatted(node);
+      for (int i = 0; i < VOLUMES_PER_NODE; i++) {
+        var volumeName = "%s-%s-%d".formatted(name, node, i);
+        paths.add(SHARED + "/" + volumeName);
+        objects.append(
+            """
+            ---
+            apiVersion: v1
+            kind: PersistentVolume
+            metadata: {name: %s}
+            spec:
+              storageClassName: %s
+              capacity: {storage: 1Gi}
+              accessModes: [ReadWriteOnce]
+              hostPath: {path: %s}
+              nodeAffinity: %s
+            """
+                .formatted(volumeName, name, paths.getLast(), local ? affinity : "null"));
+      }
     }
-    shell.run("kubectl apply -f - <<'END'\n%sEND".formatted(objects));
+    exec(SERVER, "mkdir -p -m 777 " + String.join(" ", paths));
+    kubernetes.shell().run("kubectl apply -f - <<'END'\n%sEND".formatted(objects));
   }
 
   void awaitReady(String node) {

@@ -117,36 +117,18 @@ class VolumeGrowthIT {
   }
 
   @Test
-  void aStorageClassWithoutExpansionIsReportedAndBlocksNothingElse() {
-    var cluster = cluster("stays", STAYS);
-    var small = sizes("stays");
+  void aVolumeThatCannotGrowIsReplaced() {
+    var cluster = new Cluster(SCENARIO, "stays");
+    cluster.apply("{replicas: 1, storage: {size: 1Gi, storageClassName: %s}}".formatted(STAYS));
+    cluster.awaitSettled(1);
     var checker = Checker.start(SCENARIO, "stays");
 
     enlarge("stays");
-    Await.until(
-        "the condition says why",
-        PATIENCE,
-        () ->
-            SCENARIO.kubectl(
-                "get kv stays --output jsonpath='{.status.conditions[?(@.type==\"Degraded\")].reason} {.status.conditions[?(@.type==\"Degraded\")].message}'"),
-        said ->
-            said.startsWith("VolumeCannotGrow ")
-                && said.contains("allowVolumeExpansion")
-                && said.contains("stays-0, stays-1, stays-2"));
-    assertEquals(small, sizes("stays"));
-
-    SCENARIO.kubectl("scale kv/stays --replicas 1");
-    Await.until("scaled", PATIENCE, () -> cluster.pods().size(), pods -> pods == 1);
-
-    SCENARIO.kubectl(
-        "patch storageclass %s --patch '{\"allowVolumeExpansion\": true}'".formatted(STAYS));
-    Await.until(
-        "the claim grows when its class allows it",
-        PATIENCE,
-        () -> sizes("stays").get("data-stays-0"),
-        size -> !small.containsValue(size));
-    awaitDriver(cluster);
-    System.out.println("volumes that could not grow at first: " + checker.finish());
+    cluster.awaitSettled(1);
+    assertEquals(
+        "50Ti", SCENARIO.kubectl("get pvc data-stays-0 --output jsonpath={.status.capacity.storage}"));
+    System.out.println("a volume that could not grow: " + checker.finish());
+    cluster.delete();
   }
 
   @Test

@@ -141,7 +141,12 @@ public final class Actor {
       case Step.StopPod(int ordinal, int sizeBefore) ->
           objects.scale(seen, ordinal, Integer.toString(sizeBefore));
       case Step.Wake(int size) -> objects.scale(seen, size, null);
-      case Step.DeleteClaim(var claim) -> objects.deleteClaim(names, claim);
+      case Step.ForceDeletePod(int ordinal, var uid) -> objects.forceDeletePod(names, ordinal, uid);
+      case Step.DeleteClaim(var claim, _) -> objects.deleteClaim(names, claim);
+      case Step.MarkOversized(var claim, long bytes) ->
+          objects.annotateClaim(names, claim, Map.of(Names.OVERSIZED, Long.toString(bytes)));
+      case Step.MarkAbandoned(var claim, long id) ->
+          objects.annotateClaim(names, claim, Map.of(Names.ABANDONED, Records.hex(id)));
       case Step.GrowVolume(var claim, long bytes) -> objects.growClaim(names, claim, bytes);
       case Step.RenewStatefulSet _ -> objects.orphanStatefulSet(seen);
       case Step.LabelLeader(int ordinal) -> objects.labelLeader(seen, ordinal);

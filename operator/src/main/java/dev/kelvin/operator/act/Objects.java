@@ -328,6 +328,12 @@ public final class Objects {
     delete(path(names, ordinal), only(uid, version));
   }
 
+  void forceDeletePod(Names names, int ordinal, String uid) {
+    delete(
+        path(names, ordinal),
+        new DeleteOptionsBuilder(only(uid, null)).withGracePeriodSeconds(0L).build());
+  }
+
   /**
    * Evicts a pod, so that the disruption budget applies. The budget applies to the drain of a
    * Kubernetes node too, so a rolling update and a drain at the same time do not cost the quorum.

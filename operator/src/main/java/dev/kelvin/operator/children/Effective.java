@@ -21,6 +21,7 @@ import dev.kelvin.operator.crd.TenantNamespace;
 import dev.kelvin.operator.crd.Tls;
 import dev.kelvin.operator.facts.Tls.Mode;
 import io.fabric8.kubernetes.api.model.Quantity;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,7 +36,7 @@ public final class Effective {
   private static final KvClusterSpec EMPTY =
       new KvClusterSpec(
           null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-          null, null, null, null, null, null, null, null, null, null);
+          null, null, null, null, null, null, null, null, null, null, null);
   private static final Storage STORAGE =
       new Storage("10Gi", null, null, Storage.AfterUse.Retain, Storage.AfterUse.Retain);
   private static final PodExtras POD =
@@ -120,6 +121,18 @@ public final class Effective {
 
   public long storageBytes() {
     return Quantity.getAmountInBytes(new Quantity(storage().size())).longValue();
+  }
+
+  /** Empty if the spec names none. */
+  public String storageClass() {
+    return Objects.requireNonNullElse(storage().storageClassName(), "");
+  }
+
+  /** Empty for never. */
+  public Optional<Duration> replaceUnreachableAfter() {
+    return Optional.of(Objects.requireNonNullElse(spec.replaceUnreachableAfter(), "10m"))
+        .filter(time -> !time.equals("never"))
+        .map(time -> Duration.parse("PT" + time));
   }
 
   public PodExtras pod() {

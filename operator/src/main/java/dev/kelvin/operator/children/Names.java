@@ -39,6 +39,15 @@ public record Names(String cluster, String namespace) {
   /** Annotation of the StatefulSet and of each volume claim: the {@link Access#mark}. */
   public static final String ACCESS = "kelvin.dev/access";
 
+  /** Annotation of a volume claim: the bytes that it requested when the spec asked for fewer. */
+  public static final String OVERSIZED = "kelvin.dev/oversized";
+
+  /**
+   * Annotation of a volume claim: the ID of the cluster that has given it up, because its
+   * Kubernetes node was unreachable.
+   */
+  public static final String ABANDONED = "kelvin.dev/abandoned";
+
   /** Annotation of the StatefulSet: the last recovery that the spec asked for. */
   public static final String RECOVERY = "kelvin.dev/recovery";
 

@@ -5,7 +5,9 @@ import static com.google.common.base.Strings.nullToEmpty;
 
 import com.google.common.primitives.Longs;
 import io.fabric8.kubernetes.api.model.Affinity;
+import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.NodeAffinity;
+import io.fabric8.kubernetes.api.model.NodeSelector;
 import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
 import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The scheduler's rules for the Kubernetes nodes that a pod may run on. */
 @NullMarked
@@ -27,15 +30,35 @@ public final class Scheduling {
     return taints.stream()
             .filter(taint -> !taint.getEffect().equals("PreferNoSchedule"))
             .allMatch(taint -> tolerates(pod.getTolerations(), taint))
-        && labels.entrySet().containsAll(pod.getNodeSelector().entrySet())
+        && selects(pod, nodeName, labels);
+  }
+
+  /** Considers the node selector and the node affinity alone. */
+  public static boolean selects(PodSpec pod, String nodeName, Map<String, String> labels) {
+    return labels.entrySet().containsAll(pod.getNodeSelector().entrySet())
         && Optional.ofNullable(pod.getAffinity())
             .map(Affinity::getNodeAffinity)
             .map(NodeAffinity::getRequiredDuringSchedulingIgnoredDuringExecution)
-            .map(
-                required ->
-                    required.getNodeSelectorTerms().stream()
-                        .anyMatch(term -> matches(term, nodeName, labels)))
+            .map(required -> selects(required, nodeName, labels))
             .orElse(true);
+  }
+
+  public static boolean selects(
+      NodeSelector selector, String nodeName, Map<String, String> labels) {
+    return selector.getNodeSelectorTerms().stream()
+        .anyMatch(term -> matches(term, nodeName, labels));
+  }
+
+  /** A missing selector selects nothing. */
+  public static boolean selects(@Nullable LabelSelector selector, Map<String, String> labels) {
+    return selector != null
+        && labels.entrySet().containsAll(selector.getMatchLabels().entrySet())
+        && selector.getMatchExpressions().stream()
+            .map(
+                rule ->
+                    new NodeSelectorRequirement(
+                        rule.getKey(), rule.getOperator(), rule.getValues()))
+            .allMatch(rule -> holds(rule, labels));
   }
 
   static boolean tolerates(List<Toleration> tolerations, Taint taint) {

@@ -3,13 +3,16 @@ package dev.kelvin.operator.children;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.facts.Auth;
 import dev.kelvin.operator.facts.Task;
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Toleration;
+import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import java.util.HashMap;
 import java.util.List;
@@ -74,16 +77,20 @@ public record TaskBuilder(
     command.option("timeout", "30s");
     boolean repeats = onFailure == OnFailure.REPEAT;
     var missing = missing(command);
-    var template = template(component, command, repeats ? "OnFailure" : "Never");
-    var job =
-        new JobBuilder()
-            .withMetadata(meta(name, template))
-            .withNewSpec()
-            .withBackoffLimit(repeats ? Integer.MAX_VALUE : 0)
-            .withTemplate(template)
-            .endSpec()
-            .build();
-    return new TaskObject(job, missing);
+    return new TaskObject(
+        job(name, template(component, command, repeats ? "OnFailure" : "Never")), missing);
+  }
+
+  /** The Job is repeated after a failure, unless its pod never restarts. */
+  Job job(String name, PodTemplateSpec template) {
+    return new JobBuilder()
+        .withMetadata(meta(name, template))
+        .withNewSpec()
+        .withBackoffLimit(
+            template.getSpec().getRestartPolicy().equals("Never") ? 0 : Integer.MAX_VALUE)
+        .withTemplate(template)
+        .endSpec()
+        .build();
   }
 
   Names names() {
@@ -136,6 +143,21 @@ public record TaskBuilder(
             .map(
                 secret -> Children.digest(List.of(secret.getMetadata().getUid(), secret.getData())))
             .collect(Collectors.joining(","));
+    return template(
+        component,
+        command.container(Names.CONTAINER, image, effective),
+        command.volumes(),
+        restartPolicy,
+        digests);
+  }
+
+  PodTemplateSpec template(
+      String component,
+      Container container,
+      List<Volume> volumes,
+      String restartPolicy,
+      String digests) {
+    var effective = Effective.of(cluster);
     var affinity = effective.pod().affinity();
     var pod = Workload.anyPod(names(), effective);
     // A cutover is not interrupted, and its Kubernetes node may have lost only the API server.
@@ -152,8 +174,8 @@ public record TaskBuilder(
             .withNewAffinity()
             .withNodeAffinity(affinity == null ? null : affinity.getNodeAffinity())
             .endAffinity()
-            .withContainers(command.container(Names.CONTAINER, image, effective))
-            .withVolumes(command.volumes())
+            .withContainers(container)
+            .withVolumes(volumes)
             .build());
   }
 

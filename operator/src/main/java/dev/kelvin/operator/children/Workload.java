@@ -23,6 +23,8 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimSpec;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimSpecBuilder;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.PodSecurityContextBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -112,13 +114,17 @@ final class Workload {
         .withLabels(effective.inheritedMetadata().labels())
         .addToLabels(names.labels())
         .endMetadata()
-        .withNewSpec()
+        .withSpec(claimSpec(effective, shape.volumeBytes()))
+        .build();
+  }
+
+  static PersistentVolumeClaimSpec claimSpec(Effective effective, long bytes) {
+    return new PersistentVolumeClaimSpecBuilder()
         .withAccessModes("ReadWriteOnce")
         .withStorageClassName(effective.storage().storageClassName())
         .withNewResources()
-        .addToRequests("storage", new Quantity(Long.toString(shape.volumeBytes())))
+        .addToRequests("storage", new Quantity(Long.toString(bytes)))
         .endResources()
-        .endSpec()
         .build();
   }
 

@@ -95,10 +95,8 @@ import java.util.stream.Collectors;
         "the name of a KvCluster begins with a letter and has at most 52 small letters, digits and dashes: its pods and services are named after it")
 @ValidationRule(
     value =
-        "has(self.spec.storage.ephemeral) || !isQuantity(self.spec.storage.size.replace('B', '')) || quantity(self.spec.storage.size.replace('B', '')).compareTo(quantity(oldSelf.spec.storage.size.replace('B', ''))) >= 0 || has(self.status) && has(self.status.storageCapacity) && quantity(self.spec.storage.size.replace('B', '')).compareTo(quantity(self.status.storageCapacity)) >= 0",
-    message = "storage.size can grow, not shrink: a volume cannot be made smaller",
-    messageExpression =
-        "'storage.size can grow, not shrink: a volume cannot be made smaller' + (has(self.status) && has(self.status.storageCapacity) ? ' than the ' + self.status.storageCapacity + ' it has' : '')",
+        "has(self.spec.storage.ephemeral) || !isQuantity(self.spec.storage.size.replace('B', '')) || quantity(self.spec.storage.size.replace('B', '')).compareTo(quantity(oldSelf.spec.storage.size.replace('B', ''))) >= 0 || quantity(self.spec.storage.size.replace('B', '')).compareTo(quantity('128Mi')) >= 0",
+    message = "storage.size cannot shrink below 128Mi, which a member needs",
     fieldPath = ".spec.storage.size")
 @ValidationRule(
     value =

@@ -146,4 +146,8 @@ public record KvClusterSpec(
     @JsonPropertyDescription(
             "The timeline that a standby is to follow, as 16 hex digits. The cluster discards what it has beyond that timeline. Only needed if the status asks for it.")
         @Pattern("^[0-9a-f]{16}$")
-        String standbyTimeline) {}
+        String standbyTimeline,
+    @JsonPropertyDescription(
+            "How long the Kubernetes node of a member may be unreachable before the member is replaced on another one, and its volume claim is deleted. For example 90s, 30m or 2h, or never. All other voters must be healthy, and the operator needs the right to list Kubernetes nodes. Default: 10m.")
+        @Pattern("^(never|[1-9][0-9]{0,4}[smh])$")
+        String replaceUnreachableAfter) {}

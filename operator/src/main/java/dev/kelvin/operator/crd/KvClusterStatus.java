@@ -40,8 +40,7 @@ public record KvClusterStatus(
     @JsonPropertyDescription(
             "The users and roles for which the operator is responsible. It deletes those that the spec no longer declares.")
         AuthStatus auth,
-    @JsonPropertyDescription("Capacity of the largest volume. storage.size cannot be smaller.")
-        @Size(max = 32)
+    @JsonPropertyDescription("Capacity of the largest volume.") @Size(max = 32)
         String storageCapacity,
     @JsonPropertyDescription(
             "Time at which the certificates expire. The operator renews its own long before.")
@@ -92,7 +91,7 @@ public record KvClusterStatus(
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record OperationStatus(
       @JsonPropertyDescription(
-              "Found (the bootstrap), Replace, ScaleUp, ScaleDown, ResizeVolumes, Rollout, Recover or Hibernate.")
+              "Found (the bootstrap), Replace, ScaleUp, ScaleDown, ResizeVolumes, Rollout, MoveVolumes, Recover or Hibernate.")
           String kind,
       @JsonPropertyDescription("Goal of the operation.") String target,
       @JsonPropertyDescription(

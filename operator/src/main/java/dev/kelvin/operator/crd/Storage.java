@@ -11,11 +11,6 @@ import io.fabric8.generator.annotation.ValidationRule;
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @ValidationRule(
     value =
-        "has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)",
-    message =
-        "storage.storageClassName cannot be changed: create another KvCluster and move the data there")
-@ValidationRule(
-    value =
         "has(self.ephemeral) == has(oldSelf.ephemeral) && (!has(self.ephemeral) || self.ephemeral == oldSelf.ephemeral)",
     message =
         "storage.ephemeral cannot be changed: create another KvCluster and move the data there")
@@ -24,13 +19,13 @@ import io.fabric8.generator.annotation.ValidationRule;
     message = "storage.storageClassName is for volumes; leave it away with storage.ephemeral")
 public record Storage(
     @JsonPropertyDescription(
-            "Size of each member's volume, or of its ephemeral storage. The members refuse writes before they exceed it. You can increase it if the storage class allows volumes to be expanded. You can reduce it to status.storageCapacity, because no volume can shrink.")
+            "Size of each member's volume, or of its ephemeral storage. The members refuse writes before they exceed it. Volumes grow if their storage class allows it. Otherwise, and for a smaller size, the members move to new volumes one at a time. A smaller size must be at least three times that of the store.")
         @Default("10Gi")
         @Size(min = 1, max = 32)
         @Pattern(NodeSettings.BYTES)
         String size,
     @JsonPropertyDescription(
-            "Storage class of the volumes. Default: that of the Kubernetes cluster. Cannot be changed.")
+            "Storage class of the volumes. If you change it, the members move to new volumes one at a time, and the old claims are deleted. Without this field, existing volumes stay, and new ones have the default class of the Kubernetes cluster.")
         @Size(min = 1, max = 253)
         @Pattern("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
         String storageClassName,

@@ -34,6 +34,7 @@ public record Condition(Type type, boolean holds, String reason, String message)
       Set.of(
           Repair.DAMAGED,
           Volumes.BEING_DELETED,
+          Evacuation.UNREACHABLE,
           BackingUp.FAILS,
           BackingUp.RESTORE_FAILS,
           LastBackup.FAILS);

@@ -28,7 +28,8 @@ final class Conditions {
           Adoption.STATEFUL_SET_STAYS,
           "DataWouldBeLost",
           Refusal.Reason.NAME_TAKEN.word(),
-          Volumes.CANNOT_GROW,
+          Volumes.TOO_MUCH_DATA,
+          Volumes.ALTERED,
           Repair.DAMAGED,
           UnusedSnapshot.REASON,
           Migrating.CUTOVER_FAILED,
@@ -291,6 +292,7 @@ final class Conditions {
               "ForeignData", "with data of another cluster: " + String.join(", ", foreign)));
     }
     troubles.addAll(Volumes.troubles(view));
+    troubles.addAll(Evacuation.troubles(view));
 
     Repair.trouble(view).ifPresent(troubles::add);
     Certification.trouble(view).ifPresent(troubles::add);

@@ -22,6 +22,8 @@ import java.util.Optional;
  *   <li>{@link QuorumRecovery}: recovers from a lost quorum if the spec asks for it.
  *   <li>{@link Repair#IMPOSSIBLE}: waits while too many members are damaged.
  *   <li>{@link UnusedSnapshot}: waits while old volumes are in the way of a restore.
+ *   <li>{@link Volumes}: expands the volumes, and renews the claim template.
+ *   <li>{@link UnusedClaims#NEVER_BOUND}: deletes claims of an earlier template that got no volume.
  *   <li>{@link FoundingOnce}: records the founding, marks it and carries it out.
  *   <li>{@link Leadership}: waits while there is no leader.
  *   <li>{@link Switching}: demotes the cluster, and starts the tasks of a standby.
@@ -29,13 +31,16 @@ import java.util.Optional;
  *   <li>{@link Migrating}: starts and deletes the tasks of a migration from etcd.
  *   <li>{@link BackingUp}: starts and deletes the writer of backups.
  *   <li>{@link LastBackup#LEFT}: deletes the Job of a hibernation that does not take place now.
+ *   <li>{@link Moves#TRIAL_ENDS}: deletes the Job that has tried out a new volume.
+ *   <li>{@link Evacuation}: gives up a member whose Kubernetes node stays unreachable.
+ *   <li>{@link UnusedClaims}: deletes the claims that a move leaves without a member.
  *   <li>{@link Repair}: removes a damaged member, and has its data set aside.
  *   <li>{@link Membership}: makes every pod below the goal a voter.
  *   <li>{@link Migrating#CUTTING_OVER}: waits while a cutover runs.
  *   <li>{@link Shrinking}: removes the members above the goal.
  *   <li>{@link LeftClaims}: deletes the volume claims of removed members if the spec asks for it.
- *   <li>{@link Volumes}: changes the size of the volumes.
  *   <li>{@link Rollout}: replaces pods with an older template one at a time, the leader's pod last.
+ *   <li>{@link Moves}: removes the members that need new volumes, one at a time.
  *   <li>{@link Hibernation#BEGINS}: has the last backup taken, and stops the first pod.
  *   <li>{@link Readiness}: waits until every pod is ready.
  *   <li>{@link Volumes#OWNED}: waits until the owners of the volume claims match the spec.
@@ -46,10 +51,10 @@ import java.util.Optional;
  *   <li>{@link Migrating#UNFINISHED}: waits for the cutover.
  *   <li>{@link Switching#UNFINISHED}: waits until the cluster has the role in the spec.
  *   <li>{@link BackingUp#STARTS}: waits until the writer works or fails.
- *   <li>{@link Volumes#SMALL}: reports volumes that are too small.
+ *   <li>{@link Volumes#NOT_AS_SPECIFIED}: reports volumes that differ from the spec.
  * </ol>
  *
- * {@link Volumes} and {@link Rollout} have steps only while theirs is the operation in progress.
+ * {@link Rollout} and {@link Moves} have steps only while theirs is the operation in progress.
  * There is at most one ({@link Operations}).
  */
 public final class Decide {
@@ -64,6 +69,8 @@ public final class Decide {
           new QuorumRecovery(),
           Repair.IMPOSSIBLE,
           new UnusedSnapshot(),
+          new Volumes(),
+          UnusedClaims.NEVER_BOUND,
           new FoundingOnce(),
           new Leadership(),
           new Switching(),
@@ -71,13 +78,16 @@ public final class Decide {
           new Migrating(),
           new BackingUp(),
           LastBackup.LEFT,
+          Moves.TRIAL_ENDS,
+          new Evacuation(),
+          new UnusedClaims(),
           new Repair(),
           new Membership(),
           Migrating.CUTTING_OVER,
           new Shrinking(),
           new LeftClaims(),
-          whileInFlight(Kind.RESIZE, new Volumes()),
           whileInFlight(Kind.ROLLOUT, new Rollout()),
+          whileInFlight(Kind.MOVE, new Moves()),
           whileInFlight(Kind.HIBERNATE, Hibernation.BEGINS),
           new Readiness(),
           Volumes.OWNED,
@@ -88,7 +98,7 @@ public final class Decide {
           Migrating.UNFINISHED,
           Switching.UNFINISHED,
           BackingUp.STARTS,
-          Volumes.SMALL);
+          Volumes.NOT_AS_SPECIFIED);
 
   /**
    * The reason to wait of a cluster that matches its spec, except for an upgrade that has to wait.

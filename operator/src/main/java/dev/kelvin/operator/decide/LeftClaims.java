@@ -27,6 +27,6 @@ final class LeftClaims implements Concern {
         .filter(c -> view.memberAt(c.ordinal()).isEmpty())
         .filter(c -> c.founding().filter(f -> f.clusterId() == view.cluster()).isPresent())
         .max(Comparator.comparingInt(Claim::ordinal))
-        .map(c -> new Step.DeleteClaim(new ClaimId(c.ordinal(), c.uid())));
+        .map(c -> new Step.DeleteClaim(ClaimId.of(c), "the cluster was scaled down"));
   }
 }

@@ -32,7 +32,7 @@ final class Operations {
             .recorded()
             .operation()
             .filter(o -> !needsMoreMembers(view, o) && !givesWay(view, o));
-    // During a rolling update or a change of the volume size, the number of members stays the same.
+    // During a rolling update or a change of the volumes, the number of members stays the same.
     int size =
         known
             .filter(o -> latchesSize(o.kind()))
@@ -72,14 +72,14 @@ final class Operations {
 
   /** The only member cannot be replaced without its data, so a scale-up goes first. */
   private static boolean needsMoreMembers(View view, Operation operation) {
-    return operation.kind() == Kind.ROLLOUT
+    return (operation.kind() == Kind.MOVE
+            || (operation.kind() == Kind.ROLLOUT && view.losesData(0)))
         && operation.members() == 1
-        && view.losesData(0)
         && view.wanted().replicas() > 1;
   }
 
   static boolean latchesSize(Kind kind) {
-    return kind == Kind.ROLLOUT || kind == Kind.RESIZE;
+    return kind == Kind.ROLLOUT || kind == Kind.RESIZE || kind == Kind.MOVE;
   }
 
   private static Operation begin(View view, Kind kind, String target, int members) {
@@ -151,6 +151,10 @@ final class Operations {
               ? Optional.of("volumes of %d bytes".formatted(view.wanted().volumeBytes()))
               : Optional.empty();
       case ROLLOUT -> rollout(view, members, known);
+      case MOVE ->
+          known.map(o -> Moves.lasts(view, o)).orElseGet(() -> Moves.needed(view, members))
+              ? Optional.of("new volumes")
+              : Optional.empty();
       case HIBERNATE ->
           view.wanted().hibernate() && !Hibernation.isAsleep(view)
               ? Optional.of("no pods")
@@ -160,7 +164,7 @@ final class Operations {
 
   /**
    * The ordinal of a member that is being replaced. This lasts from when its disk is seen empty or
-   * damaged until its pod is a voter again.
+   * damaged, or is given up, until its pod is a voter again.
    */
   private static Optional<Integer> replacement(View view, int members, Optional<Operation> known) {
     var begun =
@@ -192,7 +196,8 @@ final class Operations {
                 Repair.damaged(view).stream()
                     .map(Pod::ordinal)
                     .filter(o -> o < members && view.serving().isPresent())
-                    .findFirst());
+                    .findFirst())
+        .or(() -> Evacuation.begun(view).filter(o -> o < members));
   }
 
   /** A rolling update lasts until every pod has the present template, is ready and is a voter. */
@@ -224,7 +229,10 @@ final class Operations {
       case REPLACE, SCALE_UP, SCALE_DOWN ->
           view.members().stream()
               .sorted(Comparator.comparingInt(m -> m.ordinal()))
-              .map(m -> m.ordinal() + (m.learner() ? " (learner)" : ""))
+              .map(
+                  m ->
+                      (m.ordinal() < 0 ? m.peer() : m.ordinal())
+                          + (m.learner() ? " (learner)" : ""))
               .collect(Collectors.joining(", ", "members ", ""));
       case RESIZE ->
           "%d volumes as wanted"
@@ -232,6 +240,9 @@ final class Operations {
                   view.facts().claims().stream()
                       .filter(c -> c.bytes() >= view.wanted().volumeBytes())
                       .count());
+      case MOVE ->
+          "%d of %d members left to move, %d voters"
+              .formatted(Moves.waiting(view, members).size(), members, view.voters().size());
       case ROLLOUT ->
           "%d of %d pods new, %d voters"
               .formatted(

@@ -48,9 +48,13 @@ final class Rollout implements Concern {
         var trouble = pod.get().trouble();
         return View.wait(
             "PodNotWell",
-            "%s was made from the present template and is not a healthy, ready voter%s; nothing more is changed until it is, or the template changes",
+            "waiting for the new pod %s to become ready%s",
             view.pod(ordinal),
-            trouble.isEmpty() ? "" : " (" + trouble + ")");
+            trouble.isEmpty()
+                ? ""
+                : " ("
+                    + trouble
+                    + "); the other pods stay until it is, or until you correct the spec");
       }
     }
     return Optional.empty();

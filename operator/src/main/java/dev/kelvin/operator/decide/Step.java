@@ -1,6 +1,7 @@
 package dev.kelvin.operator.decide;
 
 import dev.kelvin.operator.facts.Auth;
+import dev.kelvin.operator.facts.Claim;
 import dev.kelvin.operator.facts.Founding;
 import dev.kelvin.operator.facts.Recovery;
 import dev.kelvin.operator.facts.Task;
@@ -20,7 +21,9 @@ public sealed interface Step {
     return switch (this) {
       case ApplyChildren _,
           DeletePod _,
+          ForceDeletePod _,
           DeleteClaim _,
+          MarkOversized _,
           GrowVolume _,
           RenewStatefulSet _,
           LabelLeader _,
@@ -185,8 +188,21 @@ public sealed interface Step {
    */
   record Wake(int size) implements Step {}
 
-  /** Deletes the volume claim of a member that was removed because the cluster was scaled down. */
-  record DeleteClaim(ClaimId claim) implements Step {}
+  /** Deletes a pod without waiting for its Kubernetes node. Its member was removed before. */
+  record ForceDeletePod(int ordinal, String uid) implements Step {}
+
+  /** Deletes a volume claim that no member uses. */
+  record DeleteClaim(ClaimId claim, String why) implements Step {}
+
+  /**
+   * Marks a volume claim as one to replace by a smaller one.
+   *
+   * @param bytes what it requests now
+   */
+  record MarkOversized(ClaimId claim, long bytes) implements Step {}
+
+  /** Marks a volume claim as one whose data this cluster does not need. */
+  record MarkAbandoned(ClaimId claim, long cluster) implements Step {}
 
   /**
    * Changes the size that a volume claim requests. The new size is larger, or it is smaller but
@@ -230,5 +246,9 @@ public sealed interface Step {
    *
    * @param uid UID of the claim; a later claim with the same name has another one
    */
-  record ClaimId(int ordinal, String uid) {}
+  record ClaimId(int ordinal, String uid) {
+    static ClaimId of(Claim claim) {
+      return new ClaimId(claim.ordinal(), claim.uid());
+    }
+  }
 }

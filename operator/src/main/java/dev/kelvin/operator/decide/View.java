@@ -16,6 +16,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -113,10 +115,12 @@ final class View {
 
   /**
    * The number of members that the cluster is to have now. This is {@code spec.replicas}, unless an
-   * operation keeps the number with which it began.
+   * operation keeps the number with which it began, or the only member needs a second one to move.
    */
   int goal() {
-    return operation.map(Operation::members).orElse(wanted().replicas());
+    return Moves.needsSecondMember(this)
+        ? 2
+        : operation.map(Operation::members).orElse(wanted().replicas());
   }
 
   /**
@@ -274,6 +278,20 @@ final class View {
   boolean mayAdd() {
     long healthy = voters().stream().filter(this::healthy).count();
     return leader.isPresent() && healthy + 1 >= majority(voters().size() + 1);
+  }
+
+  /** Whether the voters have the data safe, so that the volume of a pod without a member can go. */
+  boolean mayDiscard() {
+    return leader.isPresent()
+        && voters().stream().filter(this::healthy).count() >= majority(voters().size())
+        && members.stream().noneMatch(m -> losesVolume(m.ordinal()));
+  }
+
+  /** The lowest ordinal below this number whose pod has no voter. */
+  OptionalInt vacancy(int size) {
+    return IntStream.range(0, size)
+        .filter(o -> memberAt(o).filter(m -> !m.learner()).isEmpty())
+        .findFirst();
   }
 
   static int majority(int voters) {

@@ -1,5 +1,6 @@
 package dev.kelvin.operator.facts;
 
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -17,6 +18,10 @@ import java.util.Optional;
  *     claim; its volume may have data although its pod has never run
  * @param inherited whether the claim is of a cluster that an earlier KvCluster has founded
  * @param storageClass empty if the claim names none
+ * @param oversized whether {@code spec.storage.size} was lowered below the size that it still
+ *     requests
+ * @param abandonedBy ID of the cluster that has given its volume up with an unreachable Kubernetes
+ *     node; 0 for none
  */
 public record Claim(
     int ordinal,
@@ -29,4 +34,18 @@ public record Claim(
     boolean owned,
     boolean provided,
     boolean inherited,
-    String storageClass) {}
+    String storageClass,
+    Origin origin,
+    Instant created,
+    boolean oversized,
+    long abandonedBy) {
+  /** What a claim was made from. */
+  public enum Origin {
+    /** The claim template of the present StatefulSet. */
+    TEMPLATE,
+    /** That of an earlier StatefulSet of this KvCluster. */
+    EARLIER_TEMPLATE,
+    /** Anything else. Such a claim can be meant for a volume with data. */
+    OTHER
+  }
+}

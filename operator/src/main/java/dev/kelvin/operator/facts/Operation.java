@@ -22,6 +22,7 @@ public record Operation(
     SCALE_DOWN("ScaleDown"),
     RESIZE("ResizeVolumes"),
     ROLLOUT("Rollout"),
+    MOVE("MoveVolumes"),
     HIBERNATE("Hibernate");
 
     private final String word;

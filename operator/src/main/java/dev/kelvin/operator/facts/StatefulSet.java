@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param trouble Kubernetes' message that says why its controller cannot create a pod; empty if it
  *     can
  * @param sizeBeforeHibernation size that a hibernation has marked it with; 0 without this mark
+ * @param storageClass the one in its claim template; empty if that names none
  */
 public record StatefulSet(
     int replicas,
@@ -34,4 +35,5 @@ public record StatefulSet(
     boolean ours,
     Optional<Instant> leaving,
     String trouble,
-    int sizeBeforeHibernation) {}
+    int sizeBeforeHibernation,
+    String storageClass) {}

@@ -3,7 +3,7 @@ package dev.kelvin.operator.facts;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 
-/** Work for a cluster that the command line does, in a pod of its own. */
+/** Work for a cluster that is done in a pod of its own. */
 @NullMarked
 public enum Task {
   FOLLOW,
@@ -16,7 +16,9 @@ public enum Task {
   STANDBY,
   /** Waits for the demotion of the primary, and takes over. */
   PROMOTE,
-  FAILOVER;
+  FAILOVER,
+  /** Tries out a volume of the kind that the members are to move to. */
+  VOLUME;
 
   /** The name in labels, in messages and in the names of objects. */
   public String word() {

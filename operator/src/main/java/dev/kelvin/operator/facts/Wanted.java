@@ -1,5 +1,6 @@
 package dev.kelvin.operator.facts;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,6 +21,8 @@ import java.util.Optional;
  * @param recovery the recovery from a lost quorum that the spec asks for
  * @param clusterFormat 0 if the spec names none
  * @param hibernate whether the cluster is to have no pods
+ * @param storageClass empty if the spec names none
+ * @param replaceUnreachableAfter empty if members on unreachable Kubernetes nodes stay
  */
 public record Wanted(
     String name,
@@ -36,7 +39,9 @@ public record Wanted(
     int clusterFormat,
     boolean hibernate,
     List<Slip> slips,
-    Standby.Wish role) {
+    Standby.Wish role,
+    String storageClass,
+    Optional<Duration> replaceUnreachableAfter) {
   /** The largest {@code spec.replicas}. The schema refuses more. */
   public static final int MAX_REPLICAS = 7;
 

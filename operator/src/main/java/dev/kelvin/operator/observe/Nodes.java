@@ -72,7 +72,8 @@ public final class Nodes {
         status.getDiskSize(),
         files == 0 ? 0 : files + status.getDiskReserveBytes() * 9 / 8,
         status.getFileSystemBytes(),
-        status.getCompactsForSpace());
+        status.getCompactsForSpace(),
+        status.getStoreSize());
   }
 
   private static Migration.Progress migration(StatusResponse status) {

@@ -28,6 +28,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -232,7 +233,9 @@ public record Observation(
         effective.clusterFormat(),
         effective.hibernate(),
         Slips.of(cluster, auth.passwords().app()),
-        new Standby.Wish(effective.standby(), effective.failover()));
+        new Standby.Wish(effective.standby(), effective.failover()),
+        effective.storageClass(),
+        effective.replaceUnreachableAfter());
   }
 
   private StatefulSet set(io.fabric8.kubernetes.api.model.apps.StatefulSet set, Instant since) {
@@ -250,10 +253,7 @@ public record Observation(
         isAsBuilt(set) ? annotation(set, Names.CHILDREN).orElse("") : "",
         annotation(set, Names.FOUNDING).map(Records::founding),
         annotation(set, Names.RECOVERY).map(Records::recovery),
-        set.getSpec().getVolumeClaimTemplates().stream()
-            .findFirst()
-            .map(Observation::bytes)
-            .orElse(0L),
+        template(set).map(Observation::bytes).orElse(0L),
         showsSnapshot(set),
         ours,
         Optional.ofNullable(set.getMetadata().getDeletionTimestamp())
@@ -264,7 +264,8 @@ public record Observation(
                         ? Optional.empty()
                         : Optional.of(since)),
         uncreated,
-        sizeBeforeHibernation(set));
+        sizeBeforeHibernation(set),
+        template(set).map(Observation::storageClass).orElse(""));
   }
 
   private Optional<Pod> pod(Names names, io.fabric8.kubernetes.api.model.Pod pod) {
@@ -316,7 +317,45 @@ public record Observation(
                         || Children.isOwned(cluster, statefulSet, claim),
                     isProvided(claim),
                     isInherited(claim),
-                    Objects.requireNonNullElse(claim.getSpec().getStorageClassName(), "")));
+                    storageClass(claim),
+                    origin(claim),
+                    created(claim),
+                    annotation(claim, Names.OVERSIZED)
+                        .equals(Optional.of(Long.toString(bytes(claim)))),
+                    annotation(claim, Names.ABANDONED)
+                        .map(HexFormat::fromHexDigitsToLong)
+                        .orElse(0L)));
+  }
+
+  private static Optional<PersistentVolumeClaim> template(
+      io.fabric8.kubernetes.api.model.apps.StatefulSet set) {
+    return set.getSpec().getVolumeClaimTemplates().stream().findFirst();
+  }
+
+  private static String storageClass(PersistentVolumeClaim claim) {
+    return Objects.requireNonNullElse(claim.getSpec().getStorageClassName(), "");
+  }
+
+  private Claim.Origin origin(PersistentVolumeClaim claim) {
+    boolean awaitsNamedVolume = claim.getSpec().getVolumeName() != null && capacity(claim) == 0;
+    if (statefulSet == null
+        || !isWatched(claim)
+        || claim.getSpec().getDataSourceRef() != null
+        || created(claim).isBefore(created(cluster))
+        || awaitsNamedVolume) {
+      return Claim.Origin.OTHER;
+    }
+    // The times have whole seconds, so within one of them only the content tells.
+    int order = created(claim).compareTo(created(statefulSet));
+    boolean alike =
+        template(statefulSet)
+            .filter(t -> bytes(t) == bytes(claim))
+            .map(Observation::storageClass)
+            .filter(named -> named.isEmpty() || named.equals(storageClass(claim)))
+            .isPresent();
+    return order > 0 || (order == 0 && alike)
+        ? Claim.Origin.TEMPLATE
+        : Claim.Origin.EARLIER_TEMPLATE;
   }
 
   /**

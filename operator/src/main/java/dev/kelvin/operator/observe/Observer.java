@@ -138,7 +138,7 @@ public final class Observer {
     // Before the nodes are asked, whose answers have to be fresh.
     var taskReading =
         tasks.look(cluster, children.taskImage(cluster), pods, memory, clock.instant());
-    var placement = placements.look(names.cluster(), pods, clock.instant());
+    var placement = placements.look(names.cluster(), pods, claims, clock.instant());
     var answers =
         ask(
             names,

@@ -1,16 +1,16 @@
 package dev.kelvin.operator.observe;
 
-import dev.kelvin.operator.children.Scheduling;
+import dev.kelvin.operator.children.Names;
 import dev.kelvin.operator.facts.Placement;
 import dev.kelvin.operator.facts.Placement.Domains;
+import dev.kelvin.operator.facts.Placement.Outage;
 import dev.kelvin.operator.report.Words;
-import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeSelector;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodSpec;
-import io.fabric8.kubernetes.api.model.Taint;
+import io.fabric8.kubernetes.api.model.VolumeNodeAffinity;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.fabric8.kubernetes.client.readiness.Readiness;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -36,47 +36,24 @@ final class PlacementObserver {
   /** A long list is read less often. */
   private static final Duration LIFE_PER_NODE = Duration.ofMillis(200);
 
-  /**
-   * What is kept of a Kubernetes node.
-   *
-   * @param open whether it is ready and not cordoned
-   */
-  private record Host(String name, Map<String, String> labels, List<Taint> taints, boolean open) {
-    static Host of(Node node) {
-      var meta = node.getMetadata();
-      // Most labels are the same on all nodes.
-      var labels = new HashMap<String, String>();
-      meta.getLabels().forEach((key, value) -> labels.put(key.intern(), value.intern()));
-      return new Host(
-          meta.getName(),
-          Map.copyOf(labels),
-          node.getSpec().getTaints(),
-          Readiness.isNodeReady(node) && !Boolean.TRUE.equals(node.getSpec().getUnschedulable()));
-    }
-
-    Optional<String> zone() {
-      return Optional.ofNullable(labels.get(ZONE));
-    }
-
-    boolean accepts(PodSpec pod) {
-      return open && Scheduling.allows(pod, name, labels, taints);
-    }
-  }
-
   private final KubernetesClient client;
   private final ReentrantLock reading = new ReentrantLock();
   private volatile Map<String, Host> hosts = Map.of();
   private Instant expiry = Instant.MIN;
 
+  /** After this time, the list is too old to tell an outage, because no later one could be read. */
+  private volatile Instant trustedUntil = Instant.MIN;
+
   PlacementObserver(KubernetesClient client) {
     this.client = client;
   }
 
-  Placement look(String cluster, List<Pod> pods, Instant now) {
+  Placement look(String cluster, List<Pod> pods, List<PersistentVolumeClaim> claims, Instant now) {
     if (pods.size() < 2) {
       return Placement.UNKNOWN;
     }
     refresh(now);
+    boolean trusted = now.isBefore(trustedUntil);
     var known = hosts;
     var nodes = new HashMap<Integer, String>();
     for (var pod : pods) {
@@ -88,7 +65,7 @@ final class PlacementObserver {
     nodes.forEach(
         (ordinal, node) ->
             Optional.ofNullable(known.get(node))
-                .flatMap(Host::zone)
+                .flatMap(host -> host.label(ZONE))
                 .ifPresent(zone -> zones.put(ordinal, zone)));
     // A pod also has the rules that admission has added to those of the spec.
     var rules = pods.getLast().getSpec();
@@ -97,7 +74,35 @@ final class PlacementObserver {
         new Domains(nodes, usable.stream().map(Host::name).collect(Collectors.toSet())),
         new Domains(
             zones,
-            usable.stream().flatMap(host -> host.zone().stream()).collect(Collectors.toSet())));
+            usable.stream().flatMap(host -> host.label(ZONE).stream()).collect(Collectors.toSet())),
+        trusted
+            ? outages(cluster, new Outages(known, pods, pod -> volumeAffinity(pod, claims)))
+            : Map.of());
+  }
+
+  private static Map<Integer, Outage> outages(String cluster, Outages outages) {
+    var found = new HashMap<Integer, Outage>();
+    for (var pod : outages.pods()) {
+      Ordinals.of(cluster, pod.getMetadata().getName())
+          .ifPresent(ordinal -> outages.of(pod).ifPresent(outage -> found.put(ordinal, outage)));
+    }
+    return found;
+  }
+
+  private Optional<NodeSelector> volumeAffinity(Pod pod, List<PersistentVolumeClaim> claims) {
+    var name = Names.VOLUME + "-" + pod.getMetadata().getName();
+    try {
+      return claims.stream()
+          .filter(claim -> claim.getMetadata().getName().equals(name))
+          .findFirst()
+          .map(claim -> claim.getSpec().getVolumeName())
+          .map(volume -> client.persistentVolumes().withName(volume).get())
+          .map(volume -> volume.getSpec().getNodeAffinity())
+          .map(VolumeNodeAffinity::getRequired);
+    } catch (KubernetesClientException e) {
+      LOG.debugf("the volume of %s cannot be read: %s", name, Words.of(e));
+      return Optional.empty();
+    }
   }
 
   /** No round waits for the reading of another, or fails because of the list. */
@@ -112,6 +117,7 @@ final class PlacementObserver {
         Pages.forEach(
             client.nodes(), node -> fresh.put(node.getMetadata().getName(), Host.of(node)));
         hosts = fresh;
+        trustedUntil = expiry.plus(LIFE);
       }
     } catch (KubernetesClientException e) {
       LOG.debugf("the Kubernetes nodes cannot be listed: %s", Words.of(e));

@@ -192,7 +192,7 @@ public final class StatusReport {
     return auth ? "Auth" : "Open";
   }
 
-  /** The capacity of the largest volume. The size in the spec cannot be reduced below it. */
+  /** The capacity of the largest volume. */
   private static String capacity(Facts facts) {
     long bytes = facts.claims().stream().mapToLong(Claim::capacity).max().orElse(0);
     if (bytes == 0) {

@@ -85,10 +85,26 @@ public record Story(String reason, String message, boolean warning) {
           case Step.StopPod(int ordinal, _) ->
               normal("PodStopped", "stops %s for the hibernation", wanted.pod(ordinal));
           case Step.Wake(int size) -> normal("Waking", "wakes the cluster, with %d pods", size);
-          case Step.DeleteClaim(var claim) ->
+          case Step.ForceDeletePod(int ordinal, _) ->
+              warning(
+                  "PodForced",
+                  "deletes %s by force: its Kubernetes node is unreachable, and it is no member",
+                  wanted.pod(ordinal));
+          case Step.DeleteClaim(var claim, var why) ->
               normal(
                   "ClaimDeleted",
-                  "deletes the volume claim of %s, which was scaled away",
+                  "deletes the volume claim of %s: %s",
+                  wanted.pod(claim.ordinal()),
+                  why);
+          case Step.MarkOversized(var claim, _) ->
+              normal(
+                  "VolumeOversized",
+                  "%s is to move to a smaller volume",
+                  wanted.pod(claim.ordinal()));
+          case Step.MarkAbandoned(var claim, _) ->
+              warning(
+                  "VolumeAbandoned",
+                  "gives up the volume of %s: its Kubernetes node is unreachable",
                   wanted.pod(claim.ordinal()));
           case Step.GrowVolume(var claim, long bytes) ->
               normal(

@@ -109,7 +109,9 @@ class ActorTest {
             0,
             false,
             List.of(),
-            Standby.Wish.PRIMARY);
+            Standby.Wish.PRIMARY,
+            "",
+            Optional.empty());
     var facts =
         new Facts(
             wanted,

@@ -343,7 +343,7 @@ class RoundsTest {
         claims,
         """
         items:
-        - metadata: {name: data-demo-0, namespace: shop, uid: c-0}
+        - metadata: {name: data-demo-0, namespace: shop, uid: c-0, creationTimestamp: "2026-01-01T00:00:00Z"}
           spec: {resources: {requests: {storage: 1Gi}}}
         """);
     api.refuse("PATCH " + SET, 422);

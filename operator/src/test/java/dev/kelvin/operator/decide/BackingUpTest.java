@@ -113,7 +113,23 @@ class BackingUpTest {
     writerSays(true, "Running", 1);
     given.founding = Optional.of("digest with snapshot");
     given.claims.put(
-        0, new Claim(0, "claim-0", given.marked, 10, 10, true, false, true, true, true, ""));
+        0,
+        new Claim(
+            0,
+            "claim-0",
+            given.marked,
+            10,
+            10,
+            true,
+            false,
+            true,
+            true,
+            true,
+            "",
+            Claim.Origin.OTHER,
+            Given.NOW,
+            false,
+            0));
     assertEquals(reason, given.condition(Condition.Type.AT_RISK).reason());
   }
 

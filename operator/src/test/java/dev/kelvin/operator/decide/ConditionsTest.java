@@ -209,7 +209,23 @@ class ConditionsTest {
   void aVolumeExpansionInProgressCanBeReduced() {
     var given = Given.cluster(1);
     given.claims.put(
-        0, new Claim(0, "claim-0", given.marked, 100_000, 10, true, false, true, false, false, ""));
+        0,
+        new Claim(
+            0,
+            "claim-0",
+            given.marked,
+            100_000,
+            10,
+            true,
+            false,
+            true,
+            false,
+            false,
+            "",
+            Claim.Origin.OTHER,
+            Given.NOW,
+            false,
+            0));
     given.wantedBytes = 100;
     given.operation = given.decision().operation();
     assertEquals(new Step.GrowVolume(new Step.ClaimId(0, "claim-0"), 100), given.step());

@@ -77,7 +77,23 @@ class FoundingTest {
     given.pod(2).down();
     given.pod(2).started = false;
     given.claims.put(
-        2, new Claim(2, "copy", Optional.empty(), 10, 10, true, false, true, true, false, ""));
+        2,
+        new Claim(
+            2,
+            "copy",
+            Optional.empty(),
+            10,
+            10,
+            true,
+            false,
+            true,
+            true,
+            false,
+            "",
+            Claim.Origin.OTHER,
+            Given.NOW,
+            false,
+            0));
     assertEquals("PodsStarting", given.waits());
     given.pod(2).unreachable = null;
     assertEquals(new Step.RecordFounding(FRESH), given.step());

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Facts as a test tells them: a cluster that is well, and then what is different. Member IDs are
@@ -88,6 +89,31 @@ final class Given {
     }
   }
 
+  /** What a test can change of a claim. */
+  static final class AClaim {
+    long bytes;
+    long capacity;
+    boolean expandable;
+    boolean deleting;
+    String storageClass;
+    Claim.Origin origin;
+    Instant created;
+    boolean oversized;
+    long abandonedBy;
+
+    private AClaim(Claim claim) {
+      bytes = claim.bytes();
+      capacity = claim.capacity();
+      expandable = claim.expandable();
+      deleting = claim.deleting();
+      storageClass = claim.storageClass();
+      origin = claim.origin();
+      created = claim.created();
+      oversized = claim.oversized();
+      abandonedBy = claim.abandonedBy();
+    }
+  }
+
   final TreeMap<Integer, APod> pods = new TreeMap<>();
   final TreeMap<Integer, Claim> claims = new TreeMap<>();
   final List<Member> members = new ArrayList<>();
@@ -113,6 +139,10 @@ final class Given {
   Optional<Instant> leaving = Optional.empty();
   long volumeBytes = 10;
   long wantedBytes = 10;
+  String wantedClass = "";
+  String templateClass = "";
+  Optional<Duration> replaceUnreachableAfter = Optional.of(Duration.ofMinutes(10));
+  List<Long> ancestors = List.of();
   String children = "digest";
   Placement placement = Placement.UNKNOWN;
   Tls tls = Tls.NONE;
@@ -176,7 +206,11 @@ final class Given {
         true,
         false,
         false,
-        "");
+        "",
+        Claim.Origin.EARLIER_TEMPLATE,
+        Instant.EPOCH,
+        false,
+        0);
   }
 
   /** A claim that goes by itself, or whose owner is not the one it is to have. */
@@ -192,7 +226,35 @@ final class Given {
         owned,
         c.provided(),
         false,
-        "");
+        c.storageClass(),
+        c.origin(),
+        c.created(),
+        c.oversized(),
+        c.abandonedBy());
+  }
+
+  /** Replaces a claim by a changed copy. */
+  void claim(int ordinal, Consumer<AClaim> change) {
+    var c = new AClaim(claims.get(ordinal));
+    change.accept(c);
+    claims.put(
+        ordinal,
+        new Claim(
+            ordinal,
+            "claim-" + ordinal,
+            marked,
+            c.bytes,
+            c.capacity,
+            c.expandable,
+            c.deleting,
+            true,
+            false,
+            false,
+            c.storageClass,
+            c.origin,
+            c.created,
+            c.oversized,
+            c.abandonedBy));
   }
 
   APod addPod(int ordinal) {
@@ -256,7 +318,9 @@ final class Given {
             wantedFormat,
             hibernate,
             List.of(),
-            standbyWish),
+            standbyWish,
+            wantedClass,
+            replaceUnreachableAfter),
         new Recorded(recorded, recovery, operation, managed),
         set
             ? Optional.of(
@@ -272,7 +336,8 @@ final class Given {
                     ours,
                     leaving,
                     uncreated,
-                    sizeBeforeHibernation))
+                    sizeBeforeHibernation,
+                    templateClass))
             : Optional.empty(),
         pods.values().stream().map(this::pod).toList(),
         List.copyOf(ephemeral ? List.of() : claims.values()),
@@ -312,7 +377,7 @@ final class Given {
         p.incarnation,
         p.member,
         p.cluster,
-        List.of(),
+        ancestors,
         blank ? 0 : 3,
         blank || leader < 0 ? 0 : 100 + leader,
         leads && settledLeader,

@@ -91,13 +91,6 @@ class LastCopyTest {
   }
 
   @Test
-  void theOnlyVolumeIsNotToBeReplacedForItsSize() {
-    var given = Given.cluster(1);
-    given.claims.put(0, Given.claim(0, given.marked, 5, false));
-    assertSays(given, Condition.Type.DEGRADED, "VolumeCannotGrow", "delete nothing before");
-  }
-
-  @Test
   void theClaimsOfRemovedMembersThatPreventARestoreAreNamed() {
     var given = Given.cluster(5);
     given.replicas = 3;
@@ -110,7 +103,22 @@ class LastCopyTest {
         given.pod(ordinal).state = State.REMOVED;
         given.claims.put(
             ordinal,
-            new Claim(ordinal, "old", given.marked, 10, 10, true, false, true, true, true, ""));
+            new Claim(
+                ordinal,
+                "old",
+                given.marked,
+                10,
+                10,
+                true,
+                false,
+                true,
+                true,
+                true,
+                "",
+                Claim.Origin.OTHER,
+                Given.NOW,
+                false,
+                0));
       }
     }
     assertSays(

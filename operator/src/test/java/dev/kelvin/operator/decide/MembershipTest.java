@@ -326,7 +326,9 @@ class MembershipTest {
     given.claims.put(3, Given.claim(3, given.marked, 10, true));
     assertEquals("AsSpecified", given.waits());
     given.deleteClaims = true;
-    assertEquals(new Step.DeleteClaim(new ClaimId(3, "claim-3")), given.step());
+    assertEquals(
+        new Step.DeleteClaim(new ClaimId(3, "claim-3"), "the cluster was scaled down"),
+        given.step());
   }
 
   @Test

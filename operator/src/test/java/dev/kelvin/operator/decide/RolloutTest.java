@@ -247,24 +247,28 @@ class RolloutTest {
     var given = Given.cluster(1);
     given.wantedBytes = 20;
     given.claims.put(
-        0, new Claim(0, "claim-0", given.marked, 10, 0, true, false, true, false, false, ""));
+        0,
+        new Claim(
+            0,
+            "claim-0",
+            given.marked,
+            10,
+            0,
+            true,
+            false,
+            true,
+            false,
+            false,
+            "",
+            Claim.Origin.OTHER,
+            Given.NOW,
+            false,
+            0));
     assertEquals(new Step.RenewStatefulSet(), given.step());
     given.volumeBytes = 20;
     assertEquals("AsSpecified", given.waits());
     given.claims.put(0, Given.claim(0, given.marked, 10, true));
     assertEquals(new Step.GrowVolume(new ClaimId(0, "claim-0"), 20), given.step());
-  }
-
-  @Test
-  void aVolumeThatCannotGrowIsReported() {
-    var given = Given.cluster(1);
-    given.wantedBytes = 20;
-    given.volumeBytes = 20;
-    given.claims.put(0, Given.claim(0, given.marked, 10, false));
-    assertEquals("VolumeCannotGrow", given.waits());
-    assertTrue(given.condition(Condition.Type.DEGRADED).holds());
-    assertTrue(given.condition(Condition.Type.DEGRADED).message().contains("demo-0"));
-    assertTrue(given.condition(Condition.Type.AVAILABLE).holds());
   }
 
   @Test

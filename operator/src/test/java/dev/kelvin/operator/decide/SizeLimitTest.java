@@ -18,7 +18,7 @@ class SizeLimitTest {
     given
         .pods
         .values()
-        .forEach(pod -> pod.disk = new Disk(sizeBytes, neededBytes, SHARED_BYTES, false));
+        .forEach(pod -> pod.disk = new Disk(sizeBytes, neededBytes, SHARED_BYTES, false, 0));
   }
 
   private String risk() {
@@ -28,7 +28,7 @@ class SizeLimitTest {
   @Test
   void aClusterBeyondItsSizeGetsNoLimitAndIsAtRiskUntilTheSizeIsRaised() {
     nodesHave(SHARED_BYTES, 200 * MIB);
-    given.pod(2).disk = new Disk(SHARED_BYTES, 300 * MIB, SHARED_BYTES, false);
+    given.pod(2).disk = new Disk(SHARED_BYTES, 300 * MIB, SHARED_BYTES, false, 0);
     assertFalse(SizeLimit.fits(given.facts()));
     assertEquals("SizeExceeded", risk());
     assertTrue(given.condition(Condition.Type.AT_RISK).message().contains("to 1024Mi"));
@@ -41,7 +41,7 @@ class SizeLimitTest {
   @Test
   void membersThatCannotTellTheirNeedKeepTheLimitAway() {
     nodesHave(SHARED_BYTES, 100 * MIB);
-    given.pod(0).disk = new Disk(SHARED_BYTES, 0, 0, false);
+    given.pod(0).disk = new Disk(SHARED_BYTES, 0, 0, false, 0);
     assertFalse(SizeLimit.fits(given.facts()), "an earlier version");
     nodesHave(SHARED_BYTES, 100 * MIB);
     given.pod(0).down();
@@ -59,7 +59,7 @@ class SizeLimitTest {
     assertEquals("AsSpecified", given.waits());
     given.wantedBytes = SHARED_BYTES + 1;
     given.volumeBytes = given.wantedBytes;
-    assertEquals("VolumeCannotGrow", given.waits());
+    assertEquals("MoveBegins", given.waits());
   }
 
   @Test

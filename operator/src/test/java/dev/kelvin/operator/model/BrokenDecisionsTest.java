@@ -102,7 +102,8 @@ class BrokenDecisionsTest {
                         s.ours(),
                         s.leaving(),
                         s.trouble(),
-                        s.sizeBeforeHibernation())),
+                        s.sizeBeforeHibernation(),
+                        s.storageClass())),
         founding.isPresent()
             ? facts.pods()
             : facts.pods().stream().filter(p -> p.ordinal() == 0).toList(),
@@ -120,7 +121,11 @@ class BrokenDecisionsTest {
                         c.owned(),
                         c.provided(),
                         false,
-                        ""))
+                        "",
+                        c.origin(),
+                        c.created(),
+                        c.oversized(),
+                        c.abandonedBy()))
             .toList(),
         facts.refusals(),
         facts.unwritten(),
@@ -365,7 +370,7 @@ class BrokenDecisionsTest {
             facts.claims().stream()
                 .filter(c -> !c.deleting() && c.ordinal() >= facts.wanted().replicas())
                 .findFirst()
-                .map(c -> new Step.DeleteClaim(new ClaimId(c.ordinal(), c.uid()))),
+                .map(c -> new Step.DeleteClaim(new ClaimId(c.ordinal(), c.uid()), "why")),
         "deletes the claim of a member");
   }
 

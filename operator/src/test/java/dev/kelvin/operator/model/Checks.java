@@ -29,7 +29,16 @@ final class Checks {
           stops(raft, truth, pod);
         }
       }
-      case Step.DeleteClaim(var id) -> {
+      case Step.ForceDeletePod(int ordinal, var uid) -> {
+        var pod = raft.kube.pods.get(ordinal);
+        check(
+            pod == null
+                || !pod.uid.equals(uid)
+                || truth.members().stream().noneMatch(m -> m.id() == pod.disk.member),
+            "deletes the pod of a member by force: %s",
+            step);
+      }
+      case Step.DeleteClaim(var id, _) -> {
         var claim = raft.kube.claims.get(id.ordinal());
         check(
             claim == null
@@ -70,10 +79,22 @@ final class Checks {
           raft.kube.claims.values().stream().anyMatch(c -> c.disk.member == member)
               || raft.kube.pods.values().stream().anyMatch(p -> p.disk.member == member);
       check(
-          unwanted || raft.specChanged || !dataThere,
+          unwanted || raft.specChanged || !dataThere || isReplaced(raft, next, member),
           "removes %d, which is wanted and has its data",
           member);
     }
+  }
+
+  /** Whether a member has to leave its volume, and may: all others run. */
+  private static boolean isReplaced(ModelRaft raft, Config next, long member) {
+    var kube = raft.kube;
+    boolean stranded =
+        kube.pods.values().stream()
+            .anyMatch(p -> p.disk.member == member && p.unreachableSince.isPresent());
+    boolean moves =
+        kube.claims.values().stream().anyMatch(c -> c.disk.member == member && c.maker != kube.set)
+            && !kube.wanted.storageClass().equals(ModelKube.MISSING_CLASS);
+    return (stranded || moves) && raft.living(next) == next.voters().size();
   }
 
   private static void joins(ModelRaft raft, Config truth, Step.Join join) {

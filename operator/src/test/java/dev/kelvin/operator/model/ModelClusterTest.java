@@ -46,6 +46,22 @@ class ModelClusterTest {
   }
 
   @Test
+  void membersMoveToOtherVolumesAndAwayFromDeadMachinesWithoutDataLoss() {
+    int seeds = Integer.getInteger("kelvin.operator.seeds", 200);
+    int moves = 0;
+    int evacuations = 0;
+    for (long seed = 0; seed < seeds; seed++) {
+      var scenario = Scenario.withMoves(seed, Decide::decide);
+      scenario.run();
+      moves += scenario.story().contains("it moves to a new volume") ? 1 : 0;
+      evacuations += scenario.story().contains("ForceDeletePod") ? 1 : 0;
+    }
+    assertTrue(
+        Math.min(moves, evacuations) > seeds / 4,
+        "only %d lives with a move, and %d with a dead machine".formatted(moves, evacuations));
+  }
+
+  @Test
   void everySpecIsReachedOrWaitedForWithoutDataLoss() {
     Long replay = Long.getLong("kelvin.operator.seed");
     if (replay != null) {

@@ -5,6 +5,7 @@ import dev.kelvin.operator.facts.Recorded;
 import dev.kelvin.operator.facts.Recovery;
 import dev.kelvin.operator.facts.Tls.Mode;
 import dev.kelvin.operator.facts.Wanted;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
@@ -17,6 +18,12 @@ import java.util.function.Predicate;
  * says "bad" makes pods that never run.
  */
 final class ModelKube {
+  /** Its claims get no volume. */
+  static final String MISSING_CLASS = "missing";
+
+  /** Its volumes cannot grow. */
+  static final String FIXED_CLASS = "fixed";
+
   /** A claim and its volume. */
   static final class Claim {
     final int ordinal;
@@ -25,11 +32,27 @@ final class ModelKube {
     Optional<Founding> founding = Optional.empty();
     long bytes;
     boolean deleting;
+    boolean oversized;
+    long abandonedBy;
 
-    Claim(int ordinal, String uid, long bytes) {
+    /** The StatefulSet that has made it. */
+    final Set maker;
+
+    final Instant created;
+
+    /** Its volume is on a machine that is gone. */
+    boolean stranded;
+
+    Claim(int ordinal, String uid, Set maker, Instant created) {
       this.ordinal = ordinal;
       this.uid = uid;
-      this.bytes = bytes;
+      this.bytes = maker.volumeBytes;
+      this.maker = maker;
+      this.created = created;
+    }
+
+    boolean isBound() {
+      return !maker.storageClass.equals(MISSING_CLASS);
     }
   }
 
@@ -51,6 +74,7 @@ final class ModelKube {
     String revision = "";
     boolean settled;
     long volumeBytes;
+    String storageClass = "";
     boolean snapshot;
     int sizeBeforeHibernation;
     Optional<Founding> founding = Optional.empty();
@@ -58,6 +82,7 @@ final class ModelKube {
   }
 
   final Random random;
+  Instant now = Instant.EPOCH;
   Wanted wanted;
   Recorded status = Recorded.NOTHING;
   long statusVersion;
@@ -82,6 +107,9 @@ final class ModelKube {
 
   /** Whether a template has an optional restore from a target without backups. */
   Predicate<String> hasEmptyTarget = _ -> false;
+
+  /** The spec that the Job with a new volume was made for. */
+  Optional<Wanted> trial = Optional.empty();
 
   final ModelBackups backups = new ModelBackups();
 
@@ -115,14 +143,21 @@ final class ModelKube {
       pod.deadFor = Math.max(0, pod.deadFor - 1);
     }
     pods.values().removeIf(p -> p.deleting && p.deadFor == 0 && random.nextInt(3) > 0);
-    claims.values().removeIf(c -> c.deleting && !pods.containsKey(c.ordinal));
+    claims
+        .values()
+        .removeIf(
+            c -> c.deleting && (!pods.containsKey(c.ordinal) || pods.get(c.ordinal).unscheduled));
     if (set != null && random.nextInt(4) > 0) {
       set.revision = "of " + set.children + (set.tls == Mode.OFF ? "" : " with TLS " + set.tls);
       set.settled = true;
       scale();
     }
     for (var pod : pods.values()) {
-      if (!pod.running && !pod.deleting && pod.deadFor == 0 && !pod.revision.contains("bad")) {
+      if (!pod.running
+          && !pod.deleting
+          && pod.deadFor == 0
+          && !pod.unscheduled
+          && !pod.revision.contains("bad")) {
         if (--pod.startsIn < 0) {
           start(pod);
         }
@@ -145,17 +180,23 @@ final class ModelKube {
 
   private void create(int ordinal) {
     Disk disk;
+    boolean unscheduled = false;
     if (wanted.ephemeral()) {
       disk = new Disk();
     } else {
-      var claim = claims.computeIfAbsent(ordinal, o -> new Claim(o, uid(), set.volumeBytes));
+      var claim = claims.computeIfAbsent(ordinal, o -> new Claim(o, uid(), set, now));
       if (claim.deleting) {
         return;
       }
       disk = claim.disk;
+      unscheduled = !claim.isBound() || claim.stranded;
     }
     var pod = new ModelPod(ordinal, uid(), set.revision, disk, random.nextInt(4));
     pod.tls = set.tls;
+    pod.unscheduled = unscheduled;
+    if (unscheduled && claims.get(ordinal).stranded) {
+      pod.unreachableSince = Optional.of(now);
+    }
     pod.withoutBackup = set.snapshot && hasEmptyTarget.test(set.children);
     pods.put(ordinal, pod);
   }
@@ -189,6 +230,21 @@ final class ModelKube {
   void kill(ModelPod pod, int steps) {
     pod.stop();
     pod.deadFor = steps;
+  }
+
+  /** The machine under a pod dies with its volume, and comes back only by {@link #revive}. */
+  void strand(ModelPod pod) {
+    kill(pod, Integer.MAX_VALUE);
+    pod.unreachableSince = Optional.of(now);
+    Optional.ofNullable(claims.get(pod.ordinal)).ifPresent(claim -> claim.stranded = true);
+  }
+
+  void revive(ModelPod pod) {
+    pod.deadFor = 0;
+    pod.unreachableSince = Optional.empty();
+    var claim = Optional.ofNullable(claims.get(pod.ordinal));
+    claim.ifPresent(c -> c.stranded = false);
+    pod.unscheduled &= claim.filter(c -> c.disk == pod.disk && c.isBound()).isEmpty();
   }
 
   /** The pod goes, and what it kept with it. */

@@ -20,6 +20,8 @@ import dev.kelvin.operator.facts.Recorded;
 import dev.kelvin.operator.facts.Refusal;
 import dev.kelvin.operator.facts.Standby;
 import dev.kelvin.operator.facts.StatefulSet;
+import dev.kelvin.operator.facts.Task;
+import dev.kelvin.operator.facts.TaskRun;
 import dev.kelvin.operator.facts.Tasks;
 import dev.kelvin.operator.facts.Tls;
 import dev.kelvin.operator.facts.Wanted;
@@ -34,6 +36,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Observes the model, has it decided, acts and reports; each of it can be late, interrupted or
@@ -61,7 +64,8 @@ final class ModelOperator {
       Tls tls,
       int authority,
       ModelKube.Certificates certificates,
-      Tasks tasks) {}
+      Tasks tasks,
+      Placement placement) {}
 
   private final ModelKube kube;
   private final ModelRaft raft;
@@ -155,7 +159,8 @@ final class ModelOperator {
                         true,
                         Optional.empty(),
                         "",
-                        s.sizeBeforeHibernation)),
+                        s.sizeBeforeHibernation,
+                        s.storageClass)),
         kube.set == null ? 0 : kube.set.version,
         kube.pods.values().stream()
             .map(
@@ -181,18 +186,32 @@ final class ModelOperator {
                         c.uid,
                         c.founding,
                         c.bytes,
-                        c.bytes,
-                        true,
+                        c.isBound() ? c.bytes : 0,
+                        !c.maker.storageClass.equals(ModelKube.FIXED_CLASS),
                         c.deleting,
                         true,
                         false,
                         false,
-                        ""))
+                        c.maker.storageClass,
+                        c.maker == kube.set ? Claim.Origin.TEMPLATE : Claim.Origin.EARLIER_TEMPLATE,
+                        c.created,
+                        c.oversized,
+                        c.abandonedBy))
             .toList(),
         tls(),
         kube.authority,
         kube.certificates,
-        tasks());
+        tasks(),
+        placement());
+  }
+
+  private Placement placement() {
+    var outages = new TreeMap<Integer, Placement.Outage>();
+    kube.pods.forEach(
+        (ordinal, pod) ->
+            pod.unreachableSince.ifPresent(
+                since -> outages.put(ordinal, new Placement.Outage(since, true))));
+    return new Placement(Placement.UNKNOWN.nodes(), Placement.UNKNOWN.zones(), outages);
   }
 
   private Tasks tasks() {
@@ -202,7 +221,9 @@ final class ModelOperator {
             .map(p -> p.uid)
             .collect(Collectors.toSet());
     return new Tasks(
-        kube.backups.runs(kube.wanted.generation()),
+        Stream.of(kube.backups.runs(kube.wanted.generation()), trial())
+            .flatMap(runs -> runs.entrySet().stream())
+            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)),
         Map.of(),
         Optional.empty(),
         new Backups(
@@ -214,6 +235,21 @@ final class ModelOperator {
             withoutBackup,
             Backups.Leftover.HARMLESS,
             Duration.ZERO));
+  }
+
+  private Map<Task, TaskRun> trial() {
+    if (kube.trial.isEmpty()) {
+      return Map.of();
+    }
+    var tried = kube.trial.get();
+    boolean current =
+        tried.storageClass().equals(kube.wanted.storageClass())
+            && tried.volumeBytes() == kube.wanted.volumeBytes();
+    return Map.of(
+        Task.VOLUME,
+        tried.storageClass().equals(ModelKube.MISSING_CLASS)
+            ? new TaskRun(TaskRun.State.WAITING, current, "no volume")
+            : new TaskRun(TaskRun.State.SUCCEEDED, current, ""));
   }
 
   private Tls tls() {
@@ -314,7 +350,7 @@ final class ModelOperator {
         kube.auth.facts(seen.status.auth(), led && !late),
         kube.id(),
         seen.tasks,
-        Placement.UNKNOWN);
+        seen.placement);
   }
 
   private List<Refusal> refusals(Wanted wanted) {
@@ -501,7 +537,19 @@ final class ModelOperator {
             kube.delete(pod);
           }
         }
-        case Step.DeleteClaim(var claim) -> find(claim).ifPresent(c -> c.deleting = true);
+        case Step.ForceDeletePod(int ordinal, var uid) -> {
+          var pod = kube.pods.get(ordinal);
+          if (pod != null && pod.uid.equals(uid)) {
+            kube.pods.remove(ordinal);
+          }
+        }
+        case Step.DeleteClaim(var claim, _) -> find(claim).ifPresent(c -> c.deleting = true);
+        case Step.MarkOversized(var claim, _) -> find(claim).ifPresent(c -> c.oversized = true);
+        case Step.MarkAbandoned(var claim, long cluster) ->
+            find(claim).ifPresent(c -> c.abandonedBy = cluster);
+        case Step.StartTask(var task) when task == Task.VOLUME ->
+            kube.trial = Optional.of(cache.wanted);
+        case Step.DeleteTask(var task) when task == Task.VOLUME -> kube.trial = Optional.empty();
         case Step.GrowVolume(var claim, long bytes) -> find(claim).ifPresent(c -> c.bytes = bytes);
         case Step.RenewStatefulSet _ -> kube.set = null;
         case Step.RecordRecovery(var recovery) -> {
@@ -584,7 +632,9 @@ final class ModelOperator {
     }
     if (kube.set == null) {
       kube.set = new ModelKube.Set();
+      kube.set.tls = apply.tls();
       kube.set.volumeBytes = apply.volumeBytes();
+      kube.set.storageClass = cache.wanted.storageClass();
     } else if (kube.set.tls != apply.tls() && kube.set.version != cache.setVersion) {
       return;
     }

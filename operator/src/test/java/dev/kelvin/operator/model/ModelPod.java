@@ -1,6 +1,8 @@
 package dev.kelvin.operator.model;
 
 import dev.kelvin.operator.facts.Tls.Mode;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -26,6 +28,12 @@ final class ModelPod {
 
   /** Steps for which the machine under it is dead. */
   int deadFor;
+
+  /** Present while Kubernetes knows that its machine, or that of its volume, is gone. */
+  Optional<Instant> unreachableSince = Optional.empty();
+
+  /** It has no volume that it can mount. */
+  boolean unscheduled;
 
   /** Steps for which the operator, and nobody else, cannot reach it. */
   int hiddenFor;

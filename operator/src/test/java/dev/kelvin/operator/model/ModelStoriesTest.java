@@ -13,6 +13,7 @@ import dev.kelvin.operator.facts.Recovery;
 import dev.kelvin.operator.facts.Standby;
 import dev.kelvin.operator.facts.Wanted;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,7 +41,9 @@ class ModelStoriesTest {
             0,
             false,
             List.of(),
-            Standby.Wish.PRIMARY);
+            Standby.Wish.PRIMARY,
+            "",
+            Optional.empty());
     scenario.peace(150);
     assertEquals(SIZE, scenario.raft.truth().voters().size(), scenario.story());
     return scenario;

@@ -27,6 +27,8 @@ import java.util.stream.IntStream;
  */
 final class Scenario {
   private static final int[] SIZES = {1, 3, 5, 7};
+  private static final List<String> CLASSES =
+      List.of("", "fast", ModelKube.FIXED_CLASS, ModelKube.MISSING_CLASS);
   private static final int TROUBLE = 150;
   private static final int PEACE = 1500;
 
@@ -51,6 +53,7 @@ final class Scenario {
   private int recoveriesAsked;
   private int sinceSpec;
   private boolean hibernates;
+  private boolean moves;
 
   Scenario(long seed, BiFunction<Facts, Instant, Decision> decide) {
     // By a source of its own: the lives of old seeds stay what they were.
@@ -69,6 +72,13 @@ final class Scenario {
     var scenario = new Scenario(seed, Decide::decide);
     scenario.hibernates = !scenario.kube.wanted.ephemeral();
     scenario.kube.backups.wanted = seed % 3 != 0;
+    return scenario;
+  }
+
+  /** A longer life, in which the volumes change, and machines die for good. */
+  static Scenario withMoves(long seed, BiFunction<Facts, Instant, Decision> decide) {
+    var scenario = new Scenario(seed, decide);
+    scenario.moves = true;
     return scenario;
   }
 
@@ -99,7 +109,9 @@ final class Scenario {
         0,
         false,
         List.of(),
-        Standby.Wish.PRIMARY);
+        Standby.Wish.PRIMARY,
+        "",
+        Optional.of(Duration.ofSeconds(40)));
   }
 
   /** Digest of the children that show a snapshot to their pods. */
@@ -109,11 +121,17 @@ final class Scenario {
 
   /** A wanted state like this one, but for what is given. */
   static Wanted change(Wanted w, int replicas, String children, long bytes, boolean paused) {
-    return change(w, replicas, children, bytes, paused, w.hibernate());
+    return change(w, replicas, children, bytes, paused, w.hibernate(), w.storageClass());
   }
 
   private static Wanted change(
-      Wanted w, int replicas, String children, long bytes, boolean paused, boolean hibernate) {
+      Wanted w,
+      int replicas,
+      String children,
+      long bytes,
+      boolean paused,
+      boolean hibernate,
+      String storageClass) {
     return new Wanted(
         w.name(),
         w.generation() + 1,
@@ -129,7 +147,9 @@ final class Scenario {
         0,
         hibernate,
         List.of(),
-        Standby.Wish.PRIMARY);
+        Standby.Wish.PRIMARY,
+        storageClass,
+        w.replaceUnreachableAfter());
   }
 
   /**
@@ -137,8 +157,14 @@ final class Scenario {
    */
   void run() {
     try {
-      for (int i = 0; i < TROUBLE; i++) {
-        trouble();
+      for (int i = 0; i < (moves ? 4 * TROUBLE : TROUBLE); i++) {
+        // A move takes many rounds without trouble.
+        if (!moves || i % 5 == 0) {
+          trouble();
+        }
+        if (moves) {
+          changeVolumesOrMachines();
+        }
         if (seed < 0) {
           changeTls();
         }
@@ -206,6 +232,7 @@ final class Scenario {
   private void round(boolean stale, Mishap mishap) {
     now = now.plus(Duration.ofSeconds(2));
     raft.specChanged = sinceSpec++ < 10;
+    kube.now = now;
     kube.tick();
     raft.tick();
     operator.reconcile(now, stale, mishap);
@@ -320,6 +347,63 @@ final class Scenario {
     }
   }
 
+  private void changeVolumesOrMachines() {
+    var w = kube.wanted;
+    var pod = kube.pods.get(random.nextInt(w.replicas() + 1));
+    switch (random.nextInt(120)) {
+      case 0, 1 -> volumes(CLASSES.get(random.nextInt(CLASSES.size())), w.volumeBytes());
+      case 2 -> volumes(w.storageClass(), Math.max(1, w.volumeBytes() - 1));
+      case 3, 4 -> {
+        if (pod != null && pod.running && spare(pod.ordinal)) {
+          tell("! machine of pod %d gone", pod.ordinal);
+          kube.strand(pod);
+        }
+      }
+      case 5, 6 -> {
+        if (pod != null && pod.unreachableSince.isPresent()) {
+          tell("! machine of pod %d back", pod.ordinal);
+          kube.revive(pod);
+        }
+      }
+      case 7, 8, 9 -> {
+        if (pod != null && pod.unreachableSince.isPresent() && !w.ephemeral()) {
+          tell("! Node object of pod %d deleted", pod.ordinal);
+          kube.pods.remove(pod.ordinal);
+        }
+      }
+      default -> {}
+    }
+  }
+
+  private void volumes(String storageClass, long bytes) {
+    var w = kube.wanted;
+    if (!w.ephemeral()) {
+      tell("! volumes of class \"%s\" and %d bytes", storageClass, bytes);
+      spec(change(w, w.replicas(), w.children(), bytes, false, w.hibernate(), storageClass));
+    }
+  }
+
+  /** The operator replaces one member of a healthy cluster. Any other needs its machine back. */
+  private void reviveWhatIsNeeded() {
+    var gone = kube.pods.values().stream().filter(p -> p.unreachableSince.isPresent()).toList();
+    var truth = raft.truth();
+    boolean replaceable =
+        gone.size() == 1
+            && truth != null
+            && truth.voters().size() >= 3
+            && truth.voters().stream()
+                .allMatch(
+                    v ->
+                        v.ordinal() == gone.getFirst().ordinal
+                            || hasAll(diskOf(v.ordinal()), v.id()));
+    if (!replaceable) {
+      gone.forEach(kube::revive);
+    }
+    kube.claims
+        .values()
+        .forEach(c -> c.stranded &= replaceable && c.ordinal == gone.getFirst().ordinal);
+  }
+
   private void changeHibernation() {
     switch (random.nextInt(30)) {
       case 0, 1 -> hibernate(!kube.wanted.hibernate());
@@ -352,7 +436,8 @@ final class Scenario {
   void hibernate(boolean hibernate) {
     tell("! hibernate: %s", hibernate);
     var w = kube.wanted;
-    spec(change(w, w.replicas(), w.children(), w.volumeBytes(), false, hibernate));
+    spec(
+        change(w, w.replicas(), w.children(), w.volumeBytes(), false, hibernate, w.storageClass()));
   }
 
   private void changeUsers() {
@@ -386,7 +471,9 @@ final class Scenario {
             0,
             w.hibernate(),
             List.of(),
-            Standby.Wish.PRIMARY));
+            Standby.Wish.PRIMARY,
+            w.storageClass(),
+            w.replaceUnreachableAfter()));
   }
 
   /**
@@ -425,7 +512,13 @@ final class Scenario {
 
   private void calm() {
     kube.pods.values().forEach(p -> p.hiddenFor = 0);
-    kube.pods.values().forEach(p -> p.deadFor = 0);
+    reviveWhatIsNeeded();
+    kube.pods.values().stream()
+        .filter(p -> p.unreachableSince.isEmpty())
+        .forEach(p -> p.deadFor = 0);
+    if (kube.wanted.storageClass().equals(ModelKube.MISSING_CLASS)) {
+      volumes(CLASSES.get(random.nextInt(CLASSES.size() - 1)), kube.wanted.volumeBytes());
+    }
     var template =
         kube.wanted.children().startsWith("template")
             ? kube.wanted.children()
@@ -506,6 +599,18 @@ final class Scenario {
     Checks.check(
         kube.wanted.ephemeral() || kube.set.volumeBytes == kube.wanted.volumeBytes(),
         "says that it is done with small volumes");
+    var named = kube.wanted.storageClass();
+    Checks.check(
+        kube.set.storageClass.equals(named)
+            && kube.claims.headMap(n).values().stream()
+                .allMatch(
+                    c ->
+                        (named.isEmpty() || c.maker.storageClass.equals(named))
+                            && (c.oversized
+                                ? c.bytes == kube.wanted.volumeBytes()
+                                : c.bytes >= kube.wanted.volumeBytes())),
+        "says that it is done with other volumes than the spec's");
+    Checks.check(kube.trial.isEmpty(), "says that it is done with the Job of a move left");
     Checks.check(
         !kube.wanted.deleteClaims()
             || kube.claims.values().stream()

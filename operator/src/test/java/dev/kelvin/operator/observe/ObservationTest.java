@@ -272,7 +272,7 @@ class ObservationTest {
             CLUSTER,
             SET,
             "{kind: PersistentVolumeClaim, metadata: {name: data-demo-0, uid: c-0, creationTimestamp: '2026-01-01T00:00:06Z', annotations: {kelvin.dev/founding: 0000000000000007/00000000000003e8}}, spec: {storageClassName: fast, resources: {requests: {storage: 1Gi}}}}",
-            "{kind: PersistentVolumeClaim, metadata: {name: data-demo-1, uid: c-1}, spec: {storageClassName: slow, resources: {requests: {storage: 2Gi}}}}",
+            "{kind: PersistentVolumeClaim, metadata: {name: data-demo-1, uid: c-1, creationTimestamp: '2026-01-01T00:00:06Z'}, spec: {storageClassName: slow, resources: {requests: {storage: 2Gi}}}}",
             "{kind: PersistentVolumeClaim, metadata: {name: data-demo-1-0, uid: c-2}, spec: {resources: {requests: {storage: 2Gi}}}}",
             "{kind: PersistentVolumeClaim, metadata: {name: demo-0, uid: c-3}, spec: {resources: {requests: {storage: 2Gi}}}}");
     assertEquals(List.of(0, 1), facts.claims().stream().map(c -> c.ordinal()).toList());

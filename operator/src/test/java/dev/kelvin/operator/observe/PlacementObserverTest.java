@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -47,7 +48,8 @@ class PlacementObserverTest {
                 pod.formatted(1, "cordoned", rules),
                 pod.formatted(2, "null", rules))
             .map(yaml -> Serialization.unmarshal(yaml, Pod.class));
-    return new PlacementObserver(api.client()).look("demo", pods.toList(), Instant.EPOCH);
+    return new PlacementObserver(api.client())
+        .look("demo", pods.toList(), List.of(), Instant.EPOCH);
   }
 
   private static String usable(String rules) throws IOException {
@@ -100,7 +102,9 @@ class PlacementObserverTest {
       api.refuse("GET " + NODES, 403);
       assertEquals(
           new Placement(
-              new Domains(Map.of(0, "a", 1, "cordoned"), Set.of()), Placement.UNKNOWN.zones()),
+              new Domains(Map.of(0, "a", 1, "cordoned"), Set.of()),
+              Placement.UNKNOWN.zones(),
+              Map.of()),
           look(api, ""));
     }
   }

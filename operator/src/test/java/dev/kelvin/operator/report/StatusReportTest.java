@@ -75,7 +75,9 @@ class StatusReportTest {
                 0,
                 false,
                 List.of(),
-                Standby.Wish.PRIMARY),
+                Standby.Wish.PRIMARY,
+                "",
+                Optional.empty()),
             RECORDED,
             Optional.of(
                 new StatefulSet(
@@ -90,7 +92,8 @@ class StatusReportTest {
                     true,
                     Optional.empty(),
                     "",
-                    0)),
+                    0,
+                    "")),
             List.of(),
             List.of(),
             List.of(),

@@ -38,7 +38,9 @@ class StoryTest {
         0,
         false,
         List.of(),
-        Standby.Wish.PRIMARY);
+        Standby.Wish.PRIMARY,
+        "",
+        Optional.empty());
   }
 
   private static String tell(Step step) {
@@ -93,7 +95,7 @@ class StoryTest {
     assertEquals(
         "PodRenewed: deletes demo-1: its template has changed",
         tell(new Step.DeletePod(1, "u", "5", "its template has changed")));
-    assertTrue(tell(new Step.DeleteClaim(new ClaimId(4, "c"))).contains("demo-4"));
+    assertTrue(tell(new Step.DeleteClaim(new ClaimId(4, "c"), "why")).contains("demo-4"));
     assertTrue(tell(new Step.GrowVolume(new ClaimId(4, "c"), 7)).contains("7 bytes"));
     assertTrue(tell(new Step.SetAside(3, 12)).contains("demo-3"));
     assertTrue(tell(new Step.RenewStatefulSet()).contains("leaves its pods"));
