@@ -2803,9 +2803,9 @@ spec:
                   a failover.'
                 type: string
               security:
-                description: 'What the operator has clients show: a certificate (TLS),
-                  a login (Auth), or both (TLS+Auth). Open means that everybody who
-                  can connect may read and write.'
+                description: 'What clients have to show: a certificate (TLS), a login
+                  (Auth), or both (TLS+Auth). Open means that everybody who can connect
+                  may read and write.'
                 type: string
               selector:
                 description: Selector of the pods, for kubectl scale and autoscalers.

@@ -2,8 +2,6 @@ package dev.kelvin.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.HashSet;
@@ -18,7 +16,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Members with local volumes on three Kubernetes nodes, which fail for longer than the spec waits. One cluster lives through all of it, in this order.
+ * Members with local volumes on three Kubernetes nodes, which fail for longer than the spec waits.
+ * One cluster lives through all of it, in this order.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag(Kubernetes.BEFORE_SHARED)
@@ -67,13 +66,18 @@ class DeadMachineIT {
   }
 
   /** Returns the members after that of this pod was replaced on another node. */
-  private static Map<String, String> awaitReplacement(Cluster.Status before, String pod, String node) {
+  private static Map<String, String> awaitReplacement(
+      Cluster.Status before, String pod, String node) {
     var old = before.members().get(pod);
     cluster.await(pod + " is another member", s -> !s.members().containsValue(old));
     cluster.awaitSettled(3);
     var after = cluster.status();
     assertEquals(before.clusterId(), after.clusterId());
-    before.members().forEach((name, id) -> assertEquals(!name.equals(pod), id.equals(after.members().get(name)), name));
+    before
+        .members()
+        .forEach(
+            (name, id) ->
+                assertEquals(!name.equals(pod), id.equals(after.members().get(name)), name));
     assertFalse(cluster.nodes().containsValue(node), cluster.nodes()::toString);
     return after.members();
   }
@@ -85,7 +89,8 @@ class DeadMachineIT {
     cluster.patch("{\"storage\": {\"storageClassName\": \"%s\"}}".formatted(LOCAL));
     cluster.awaitSettled(3);
     assertEquals(
-        "local local local", SCENARIO.kubectl("get pvc --output jsonpath='{.items[*].spec.storageClassName}'"));
+        "local local local",
+        SCENARIO.kubectl("get pvc --output jsonpath='{.items[*].spec.storageClassName}'"));
     assertEquals(Set.copyOf(ThreeNodes.NODES), new HashSet<>(cluster.nodes().values()));
     System.out.println("moved to local volumes: " + checker.finish());
   }
@@ -97,7 +102,8 @@ class DeadMachineIT {
     var members = cluster.status().members();
     NODES.cutOff(node);
     try {
-      cluster.awaitSaid("Degraded", "NodeUnreachable", "as soon as another Kubernetes node can take the pod");
+      cluster.awaitSaid(
+          "Degraded", "NodeUnreachable", "as soon as another Kubernetes node can take the pod");
     } finally {
       NODES.reconnect(node);
     }
@@ -152,7 +158,11 @@ class DeadMachineIT {
     try {
       cluster.awaitSaid("Degraded", "NodeUnreachable", "is never");
       SCENARIO.kubectl("delete node " + node);
-      Await.until("Kubernetes replaces the pod", PATIENCE, () -> cluster.pods().get(pod), now -> now != null && !now.equals(uid));
+      Await.until(
+          "Kubernetes replaces the pod",
+          PATIENCE,
+          () -> cluster.pods().get(pod),
+          now -> now != null && !now.equals(uid));
       assertEquals(before.members(), cluster.status().members());
       cluster.patch("{\"replaceUnreachableAfter\": \"15s\"}");
       members = awaitReplacement(before, pod, node);

@@ -126,7 +126,9 @@ class VolumeGrowthIT {
     enlarge("stays");
     cluster.awaitSettled(1);
     assertEquals(
-        "50Ti", SCENARIO.kubectl("get pvc data-stays-0 --output jsonpath={.status.capacity.storage}"));
+        Long.toString(50L << 40),
+        SCENARIO.kubectl(
+            "get pvc data-stays-0 --output jsonpath={.spec.resources.requests.storage}"));
     System.out.println("a volume that could not grow: " + checker.finish());
     cluster.delete();
   }

@@ -1,10 +1,10 @@
 package dev.kelvin.e2e;
 
-import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -29,18 +29,22 @@ class VolumeMoveIT {
     StorageClasses.delete(OTHER);
   }
 
-  /** The class and the capacity of each claim of the cluster, and of those of its tasks. */
+  /** The class and the requested bytes of each claim of the cluster, and of those of its tasks. */
   private static List<String> volumes(String cluster) {
     return SCENARIO
         .kubectl(
-            "get pvc --selector %s=%s --output jsonpath='{range .items[*]}{.spec.storageClassName} {.status.capacity.storage}{\"\\n\"}{end}'"
+            "get pvc --selector %s=%s --output jsonpath='{range .items[*]}{.spec.storageClassName} {.spec.resources.requests.storage}{\"\\n\"}{end}'"
                 .formatted(Cluster.INSTANCE, cluster))
         .lines()
         .toList();
   }
 
   private static void awaitVolumes(String cluster, List<String> expected) {
-    Await.until("the volumes are " + expected, Duration.ofMinutes(2), () -> volumes(cluster), expected::equals);
+    Await.until(
+        "the volumes are " + expected,
+        Duration.ofMinutes(2),
+        () -> volumes(cluster),
+        expected::equals);
   }
 
   private static void storage(Cluster cluster, String field, String json) {
@@ -68,7 +72,7 @@ class VolumeMoveIT {
 
     storage(cluster, "storageClassName", '"' + OTHER + '"');
     cluster.awaitSettled(3);
-    awaitVolumes("three", Collections.nCopies(3, OTHER + " 1Gi"));
+    awaitVolumes("three", Collections.nCopies(3, OTHER + " " + (1024 << 20)));
     var after = cluster.status();
     assertEquals(before.clusterId(), after.clusterId());
     assertTrue(Collections.disjoint(before.members().values(), after.members().values()));
@@ -87,15 +91,16 @@ class VolumeMoveIT {
     var id = cluster.status().clusterId();
     var checker = Checker.startWithPassword(SCENARIO, "one");
 
-    cluster.patch("{\"storage\": {\"size\": \"512Mi\", \"storageClassName\": \"%s\"}}".formatted(OTHER));
+    cluster.patch(
+        "{\"storage\": {\"size\": \"512Mi\", \"storageClassName\": \"%s\"}}".formatted(OTHER));
     cluster.awaitSettled(1);
-    awaitVolumes("one", List.of(OTHER + " 512Mi"));
+    awaitVolumes("one", List.of(OTHER + " " + (512 << 20)));
     assertEquals(id, cluster.status().clusterId());
     System.out.println("one member moved: " + checker.finish());
 
     storage(cluster, "size", "\"256Mi\"");
     cluster.awaitSettled(1);
-    awaitVolumes("one", List.of(OTHER + " 256Mi"));
+    awaitVolumes("one", List.of(OTHER + " " + (256 << 20)));
     cluster.delete();
   }
 }

@@ -71,7 +71,10 @@ public interface ManagedNode {
   /** Makes this node the first member of a cluster whose data is already on the disk. */
   void founded(long clusterId, Member self);
 
-  /** Starts to ask members to admit this node. If it asks already, it asks these from now on. */
+  /**
+   * Starts to ask members to admit this node. If it asks already, it asks these from now on. A
+   * member looks for the others there, while it is cut off.
+   */
   void ask(List<PeerAddress> members, PeerCredentials credentials);
 
   /** Stops the member on this node, because the cluster has removed it. */

@@ -195,8 +195,8 @@ public final class NodeAdmin implements AdminService.Life {
     }
     if (!identity.isMember()) {
       refuseWhileRestoring();
-      node.ask(members, credentials);
     }
+    node.ask(members, credentials);
   }
 
   @Override

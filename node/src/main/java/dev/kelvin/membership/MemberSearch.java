@@ -22,8 +22,9 @@ import org.jboss.logging.Logger;
  * Finds members that are not at the address in this node's list. A member announces a new address
  * through the leader, which fails if the two have moved without hearing of each other.
  *
- * <p>A round asks who is at the listed addresses, at those in this node's options, and at those in
- * the lists of the members that answered the round before. Thread-safe.
+ * <p>A round asks who is at the listed addresses, at those in this node's options or in the last
+ * call of {@code Care.Join}, and at those in the lists of the members that answered the round
+ * before. Thread-safe.
  */
 public final class MemberSearch {
   private static final Logger LOG = Logger.getLogger("kelvin.member");
@@ -42,6 +43,7 @@ public final class MemberSearch {
   private final Question question;
   private final BiConsumer<Long, PeerAddress> whenFound;
 
+  private List<PeerAddress> hints = List.of();
   private int openQuestions;
 
   /** The answers of the current round that came from other members of this cluster. */
@@ -74,6 +76,11 @@ public final class MemberSearch {
     this.whenFound = whenFound;
   }
 
+  /** Has the next rounds ask at these addresses too, instead of those that were given before. */
+  public synchronized void alsoAt(List<PeerAddress> addresses) {
+    hints = List.copyOf(addresses);
+  }
+
   /** Starts a round, unless one is under way. Returns at once. */
   public void start() {
     for (var address : begin()) {
@@ -104,6 +111,7 @@ public final class MemberSearch {
     }
     var addresses = new HashSet<>(config.join());
     addresses.addAll(config.initialMembers());
+    addresses.addAll(hints);
     cluster.get().members().forEach(m -> listed(m).ifPresent(addresses::add));
     for (var answer : answers.values()) {
       for (var member : answer.getMembersList()) {

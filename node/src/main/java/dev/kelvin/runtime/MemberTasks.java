@@ -7,10 +7,12 @@ import dev.kelvin.membership.MemberRegistration;
 import dev.kelvin.membership.MemberSearch;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.membership.Reconfiguration;
+import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.proto.care.StatusResponse;
 import dev.kelvin.space.LowSpaceHandover;
 import dev.kelvin.task.PeriodicTask;
 import dev.kelvin.task.RepeatedWarning;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -138,6 +140,10 @@ final class MemberTasks implements AutoCloseable {
     var state = node.state();
     return !node.isForming()
         && (state == NodeState.VOTER || (state == NodeState.LEARNER && !node.identity().promote()));
+  }
+
+  void searchAt(List<PeerAddress> addresses) {
+    search.alsoAt(addresses);
   }
 
   /** Only a read shows that messages reach the leader. Its heartbeats arrive from any address. */

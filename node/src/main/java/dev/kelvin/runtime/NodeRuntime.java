@@ -287,6 +287,8 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
       joiner.start(this::die);
     } else if (phase instanceof Phase.Joining(_, var joiner)) {
       joiner.members(members, credentials);
+    } else if (phase instanceof Phase.Running running) {
+      running.tasks().searchAt(members);
     }
   }
 

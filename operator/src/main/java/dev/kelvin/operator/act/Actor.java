@@ -122,6 +122,14 @@ public final class Actor {
       }
       case Step.Join(int ordinal, long incarnation, var members) ->
           admin.join(node(seen, ordinal), incarnation, members);
+      case Step.Introduce(var ordinals) -> {
+        var addresses =
+            ordinals.stream().map(o -> names.host(names.pod(o)) + ":" + Names.PEER_PORT).toList();
+        for (int ordinal : ordinals) {
+          long incarnation = facts.pod(ordinal).flatMap(Pod::node).orElseThrow().incarnation();
+          admin.join(node(seen, ordinal), incarnation, addresses);
+        }
+      }
       case Step.Promote(long id, long member) ->
           admin.promote(voter(seen, facts, id, 0), id, member);
       case Step.Remove(long id, long member, _, _) ->

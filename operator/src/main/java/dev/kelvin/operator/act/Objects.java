@@ -47,7 +47,7 @@ import java.util.stream.Stream;
  */
 public final class Objects {
   /** Field manager of the child objects. */
-  static final String BUILDER = "kelvin-operator";
+  static final String BUILDER = Names.FIELD_MANAGER;
 
   /** Field manager of marks, labels and sizes that are set on existing objects. */
   static final String MARKER = "kelvin-operator-marks";

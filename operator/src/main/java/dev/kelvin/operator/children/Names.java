@@ -82,6 +82,9 @@ public record Names(String cluster, String namespace) {
 
   static final String PEERS = "peers";
 
+  /** The field manager that applies the child objects. */
+  public static final String FIELD_MANAGER = "kelvin-operator";
+
   /** Name of the container that runs the node. */
   public static final String CONTAINER = "kelvin";
 

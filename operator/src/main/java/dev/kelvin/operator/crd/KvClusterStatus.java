@@ -53,7 +53,7 @@ public record KvClusterStatus(
             "The state of the old cluster that spec.bootstrap.fromBackup has reached.")
         BackupStatus.Point restored,
     @JsonPropertyDescription(
-            "What the operator has clients show: a certificate (TLS), a login (Auth), or both (TLS+Auth). Open means that everybody who can connect may read and write.")
+            "What clients have to show: a certificate (TLS), a login (Auth), or both (TLS+Auth). Open means that everybody who can connect may read and write.")
         String security,
     @JsonPropertyDescription(
             "What the cluster has for tls, auth, network and tenantNamespaces, in JSON. It counts for each of their fields that the spec lacks.")

@@ -194,9 +194,14 @@ final class Authentication implements Concern {
         .toList();
   }
 
+  /** Whether the spec declares users, or the operator has yet to switch them off. */
+  static boolean isManaged(View view) {
+    return view.facts().auth().declared().isPresent() || view.facts().recorded().auth().isPresent();
+  }
+
   private static Optional<Step> missing(View view) {
     var auth = view.facts().auth();
-    if (auth.declared().isEmpty() && view.facts().recorded().auth().isEmpty()) {
+    if (!isManaged(view)) {
       return Optional.empty();
     }
     var old = outdated(view);
@@ -218,7 +223,7 @@ final class Authentication implements Concern {
   static Optional<Trouble> trouble(View view) {
     var auth = view.facts().auth();
     var enabled = auth.present().filter(Present::enabled);
-    if (enabled.filter(p -> p.grants().isEmpty()).isPresent()) {
+    if (isManaged(view) && enabled.filter(p -> p.grants().isEmpty()).isPresent()) {
       return Optional.of(
           new Trouble(
               LOGIN_REFUSED,

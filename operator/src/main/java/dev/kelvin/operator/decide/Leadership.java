@@ -22,7 +22,9 @@ final class Leadership implements Concern {
       return View.wait("MembersChange", "a change of members is under way");
     }
     if (view.leader().isEmpty()) {
-      return transfer(view).or(() -> View.wait(reason(view), "%s", message(view)));
+      return transfer(view)
+          .or(() -> NewAddresses.introduce(view))
+          .or(() -> View.wait(reason(view), "%s", message(view)));
     }
     if (!view.wanted().leaderService()) {
       return Optional.empty();

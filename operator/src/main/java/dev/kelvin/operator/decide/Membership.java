@@ -197,7 +197,7 @@ final class Membership implements Concern {
     for (int ordinal = 0; ordinal < view.goal(); ordinal++) {
       if (view.memberAt(ordinal).isEmpty()) {
         var name = view.pod(ordinal);
-        var node = view.facts().pod(ordinal).flatMap(Pod::node);
+        var node = view.facts().pod(ordinal).filter(p -> !p.deleting()).flatMap(Pod::node);
         if (node.filter(view::isForeign).isPresent()) {
           return View.wait(
               "ForeignData",
@@ -205,6 +205,20 @@ final class Membership implements Concern {
               name,
               View.hex(node.get().cluster()),
               View.hex(view.cluster()));
+        }
+        var listed =
+            view.members().stream()
+                .filter(m -> node.filter(n -> n.member() == m.id()).isPresent())
+                .findFirst();
+        if (listed.isPresent()) {
+          return NewAddresses.introduce(view)
+              .or(
+                  () ->
+                      View.wait(
+                          "AddressDiffers",
+                          "the member of %s is listed at %s; if that lasts, delete the pod, and the next one announces its own address",
+                          name,
+                          listed.get().peer()));
         }
         return node.isPresent()
             ? View.wait(

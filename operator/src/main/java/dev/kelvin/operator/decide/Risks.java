@@ -31,6 +31,7 @@ final class Risks {
     Migrating.risk(view).ifPresent(risks::add);
     UnusedSnapshot.risk(view).ifPresent(risks::add);
     UnrelatedBackups.risk(view).ifPresent(risks::add);
+    risks.addAll(Drift.risks(view));
     risks.addAll(Hibernation.risks(view));
     return risks.isEmpty()
         ? new Condition(Condition.Type.AT_RISK, false, "NoRisk", "no risk is known")

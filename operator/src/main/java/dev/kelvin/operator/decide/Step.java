@@ -151,6 +151,9 @@ public sealed interface Step {
    */
   record Join(int ordinal, long incarnation, List<String> members) implements Step {}
 
+  /** Tells the members in these pods each other's present addresses. */
+  record Introduce(List<Integer> ordinals) implements Step {}
+
   /**
    * Makes a learner that has caught up a voter. A node that joined without being added before
    * becomes a voter by itself.

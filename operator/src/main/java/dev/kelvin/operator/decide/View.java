@@ -323,8 +323,9 @@ final class View {
    * the text says how.
    */
   String describe(Member member) {
-    return member.ordinal() >= 0
-        ? pod(member.ordinal())
+    int ordinal = podOf(member).map(Pod::ordinal).orElse(member.ordinal());
+    return ordinal >= 0
+        ? pod(ordinal)
         : "member %1$s at %2$s, which is none of the pods (see that it runs, or remove it: etcdctl member remove %1$s)"
             .formatted(hex(member.id()), member.peer());
   }

@@ -78,7 +78,10 @@ final class AuthObserver {
     var declared = AuthFacts.declared(cluster);
     var recorded = Records.managed(cluster.getStatus());
     if (declared.isEmpty() && recorded.isEmpty()) {
-      return AuthReading.NONE;
+      return leader
+          .filter(node -> !memory.isMute(node, now))
+          .map(node -> unmanaged(node, memory, now))
+          .orElse(AuthReading.NONE);
     }
     var secrets = client.secrets().inNamespace(cluster.getMetadata().getNamespace());
     Passwords passwords;
@@ -123,6 +126,20 @@ final class AuthObserver {
         return mute;
       }
       return silent(passwords, e.getMessage());
+    }
+  }
+
+  /** Any client of an open cluster can enable authentication, and the status has to tell. */
+  private AuthReading unmanaged(AdminAddress node, Memory memory, Instant now) {
+    try (var session = admin.auth(node)) {
+      var present = new Present(session.status().getEnabled(), Optional.empty(), Set.of());
+      return new AuthReading(
+          Optional.of(node), Passwords.NONE, Optional.empty(), Optional.of(present), "");
+    } catch (AdminException e) {
+      if (e.code() == Status.Code.DEADLINE_EXCEEDED) {
+        memory.mute(node, now);
+      }
+      return AuthReading.NONE;
     }
   }
 

@@ -15,6 +15,7 @@ import dev.kelvin.operator.facts.Facts;
 import dev.kelvin.operator.facts.Placement;
 import dev.kelvin.operator.facts.Pod;
 import dev.kelvin.operator.facts.Refusal;
+import dev.kelvin.operator.facts.Slip;
 import dev.kelvin.operator.facts.Standby;
 import dev.kelvin.operator.facts.StatefulSet;
 import dev.kelvin.operator.facts.Wanted;
@@ -22,10 +23,12 @@ import dev.kelvin.operator.facts.Wanted.RecoveryWish;
 import dev.kelvin.operator.report.Records;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ManagedFieldsEntry;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimStatus;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -232,10 +235,31 @@ public record Observation(
             .map(r -> new RecoveryWish(r.name(), r.survivor())),
         effective.clusterFormat(),
         effective.hibernate(),
-        Slips.of(cluster, auth.passwords().app()),
+        Stream.concat(Slips.of(cluster, auth).stream(), editedImage().stream()).toList(),
         new Standby.Wish(effective.standby(), effective.failover()),
         effective.storageClass(),
         effective.replaceUnreachableAfter());
+  }
+
+  /** A policy may replace the image too, but then no other field manager has written an image. */
+  private Optional<Slip> editedImage() {
+    return Optional.ofNullable(statefulSet)
+        .filter(
+            set ->
+                set.getMetadata().getManagedFields().stream().anyMatch(Observation::isForeignImage))
+        .flatMap(Observation::image)
+        .filter(running -> !presentImage().equals(Optional.of(running)))
+        .map(
+            running ->
+                new Slip(
+                    "ImageEdited",
+                    "somebody has given its StatefulSet the image %s instead of %s: undo that, or set spec.image"
+                        .formatted(running, image)));
+  }
+
+  private static boolean isForeignImage(ManagedFieldsEntry fields) {
+    return !Names.FIELD_MANAGER.equals(fields.getManager())
+        && Serialization.asJson(fields).contains("\"f:image\"");
   }
 
   private StatefulSet set(io.fabric8.kubernetes.api.model.apps.StatefulSet set, Instant since) {

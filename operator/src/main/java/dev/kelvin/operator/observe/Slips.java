@@ -4,6 +4,7 @@ import dev.kelvin.operator.children.AppUser;
 import dev.kelvin.operator.children.Children;
 import dev.kelvin.operator.children.Effective;
 import dev.kelvin.operator.crd.KvCluster;
+import dev.kelvin.operator.facts.Auth;
 import dev.kelvin.operator.facts.Slip;
 import dev.kelvin.operator.facts.Tls.Mode;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
@@ -25,7 +26,7 @@ final class Slips {
 
   private Slips() {}
 
-  static List<Slip> of(KvCluster cluster, Passwords.App app) {
+  static List<Slip> of(KvCluster cluster, AuthReading auth) {
     var effective = Effective.of(cluster);
     var spec = effective.spec();
     var slips = new ArrayList<Slip>();
@@ -44,18 +45,19 @@ final class Slips {
               "EmptyBootstrap",
               "spec.bootstrap is empty, so nothing is restored: set spec.bootstrap.fromBackup.target, or remove spec.bootstrap"));
     }
-    if (app == Passwords.App.FOREIGN) {
+    if (auth.passwords().app() == Passwords.App.FOREIGN) {
       slips.add(
           new Slip(
               "AppUserTaken",
               "its data has another user app, so the password in the Secret %s does not work: to give that user this password and all keys, add {name: app, roles: [kelvin-app]} to spec.auth.users; to leave it as it is, declare it with its roles and its passwordSecret"
                   .formatted(Children.names(cluster).password(AppUser.NAME))));
     }
-    openByOmission(cluster).ifPresent(slips::add);
+    boolean locked = auth.present().filter(Auth.Present::enabled).isPresent();
+    openByOmission(cluster, locked).ifPresent(slips::add);
     return slips;
   }
 
-  private static Optional<Slip> openByOmission(KvCluster cluster) {
+  private static Optional<Slip> openByOmission(KvCluster cluster, boolean locked) {
     var effective = Effective.of(cluster);
     var tls = Optional.ofNullable(effective.spec().tls());
     boolean plainIsSaid =
@@ -64,7 +66,9 @@ final class Slips {
     if (effective.tlsMode() == Mode.REQUIRED) {
       return Optional.empty();
     }
-    if (effective.auth().isEmpty() && !(plainIsSaid && effective.spec().auth() != null)) {
+    if (!locked
+        && effective.auth().isEmpty()
+        && !(plainIsSaid && effective.spec().auth() != null)) {
       return Optional.of(
           new Slip(
               OPEN,

@@ -96,7 +96,7 @@ public final class StatusReport {
                 facts.tasks(), last.backup(), decision.holds(Condition.Type.HIBERNATED), now)
             : null,
         facts.tasks().backups().restored().map(BackupReport::point).orElse(last.restored()),
-        security(facts),
+        security(facts, last.security()),
         last.access(),
         role,
         leader.isPresent() ? StandbyReport.of(leader.get().standby()) : last.standby(),
@@ -175,8 +175,11 @@ public final class StatusReport {
     return instant.truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
-  /** TLS counts only if no pod takes connections without it. */
-  private static String security(Facts facts) {
+  /**
+   * TLS counts only if no pod takes connections without it. Authentication stays as it was while
+   * nobody can be asked.
+   */
+  private static String security(Facts facts, String last) {
     boolean tls =
         facts.tls().template() == Mode.REQUIRED
             && facts.tls().pods().stream().allMatch(Mode.REQUIRED::equals);
@@ -185,7 +188,7 @@ public final class StatusReport {
             .auth()
             .present()
             .map(Auth.Present::enabled)
-            .orElse(facts.auth().declared().isPresent());
+            .orElse(last == null ? facts.auth().declared().isPresent() : last.endsWith("Auth"));
     if (tls) {
       return auth ? "TLS+Auth" : "TLS";
     }

@@ -63,6 +63,11 @@ public record Story(String reason, String message, boolean warning) {
               founded(wanted, wanted.pod(ordinal), founding, snapshot);
           case Step.Join(int ordinal, _, _) ->
               normal("Joining", "%s is to join", wanted.pod(ordinal));
+          case Step.Introduce(var ordinals) ->
+              normal(
+                  "MembersIntroduced",
+                  "tells %d members each other's new addresses",
+                  ordinals.size());
           case Step.Promote(_, long member) ->
               normal("Promoted", "learner %s is to be a voter", Records.hex(member));
           case Step.Remove(_, long member, int ordinal, var why) ->

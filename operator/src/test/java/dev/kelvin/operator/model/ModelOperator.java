@@ -576,7 +576,7 @@ final class ModelOperator {
         case Step.Wake(int size) -> scale(size, 0);
         case Step.StartTask(var task) -> kube.backups.start(task, cache.wanted.generation());
         case Step.DeleteTask(var task) -> kube.backups.delete(task);
-        case Step.SwitchFormat _, Step.Demote _ ->
+        case Step.SwitchFormat _, Step.Demote _, Step.Introduce _ ->
             throw new AssertionError("no spec of the model asks for " + step);
       }
     } catch (ModelRaft.Refused e) {

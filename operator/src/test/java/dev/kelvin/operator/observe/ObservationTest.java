@@ -10,6 +10,7 @@ import dev.kelvin.operator.children.Children;
 import dev.kelvin.operator.children.Shape;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.facts.Answer;
+import dev.kelvin.operator.facts.Claim;
 import dev.kelvin.operator.facts.Facts;
 import dev.kelvin.operator.facts.Founding;
 import dev.kelvin.operator.facts.Placement;
@@ -19,6 +20,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -263,6 +265,68 @@ class ObservationTest {
     var pod =
         "{kind: Pod, metadata: {name: demo-2, uid: p-1}, status: {containerStatuses: [{name: sidecar, state: {running: {}}}, {name: kelvin, state: {waiting: {reason: ErrImagePull}}}]}}";
     assertFalse(facts(CLUSTER, SET, pod).pods().getFirst().running());
+  }
+
+  private static Claim claim(String created, String metadata, String spec) {
+    var labels =
+        "{app.kubernetes.io/name: kelvin, app.kubernetes.io/instance: demo, app.kubernetes.io/managed-by: kelvin-operator}";
+    return facts(
+            CLUSTER,
+            SET.replace("name: demo\n", "name: demo\n  uid: s-1\n"),
+            "{kind: PersistentVolumeClaim, metadata: {name: data-demo-0, creationTimestamp: '%sZ', labels: %s, %s}, spec: {%s}}"
+                .formatted(created, labels, metadata, spec))
+        .claims()
+        .getFirst();
+  }
+
+  @Test
+  void theOriginOfAClaimFollowsFromItsAgeAndWithinASecondFromItsContent() {
+    var same = "resources: {requests: {storage: 1Gi}}";
+    var other = "resources: {requests: {storage: 2Gi}}";
+    assertEquals(Claim.Origin.TEMPLATE, claim("2026-01-01T00:00:06", "", other).origin());
+    assertEquals(Claim.Origin.TEMPLATE, claim("2026-01-01T00:00:05", "", same).origin());
+    assertEquals(Claim.Origin.EARLIER_TEMPLATE, claim("2026-01-01T00:00:05", "", other).origin());
+    assertEquals(Claim.Origin.EARLIER_TEMPLATE, claim("2026-01-01T00:00:04", "", same).origin());
+    assertEquals(Claim.Origin.OTHER, claim("2025-12-31T00:00:00", "", same).origin());
+    assertEquals(
+        Claim.Origin.OTHER, claim("2026-01-01T00:00:04", "", same + ", volumeName: lost").origin());
+  }
+
+  @Test
+  void aClaimIsOversizedOnlyWithTheRequestThatItWasMarkedFor() {
+    var marks =
+        "annotations: {kelvin.dev/oversized: '1073741824', kelvin.dev/abandoned: f000000000000007}";
+    var marked = claim("2026-01-01T00:00:04", marks, "resources: {requests: {storage: 1Gi}}");
+    assertTrue(marked.oversized());
+    assertEquals(0xf000000000000007L, marked.abandonedBy());
+    assertFalse(
+        claim("2026-01-01T00:00:04", marks, "resources: {requests: {storage: 2Gi}}").oversized());
+  }
+
+  @Test
+  void aMemberIsReplacedAfterTenMinutesUnlessTheSpecSaysOtherwise() {
+    assertEquals(
+        Optional.of(Duration.ofMinutes(10)),
+        facts(CLUSTER, null).wanted().replaceUnreachableAfter());
+    var spec = CLUSTER + "spec: {replaceUnreachableAfter: %s}";
+    assertEquals(
+        Optional.of(Duration.ofHours(2)),
+        facts(spec.formatted("2h"), null).wanted().replaceUnreachableAfter());
+    assertEquals(
+        Optional.empty(), facts(spec.formatted("never"), null).wanted().replaceUnreachableAfter());
+  }
+
+  @Test
+  void anImageThatAPersonHasSetIsReportedAndOneOfAPolicyIsNot() {
+    var set =
+        SET.replace(
+            "  annotations:\n",
+            "  managedFields: [{manager: %s, fieldsV1: {'f:spec': {'f:image': {}}}}]\n  annotations:\n    kelvin.dev/image: 'kelvin:1.2.2'\n");
+    var open = CLUSTER + "spec: {tls: {enabled: false}, auth: {enabled: false}}";
+    assertEquals(List.of(), facts(open, set.formatted("kelvin-operator")).wanted().slips());
+    assertEquals(
+        "ImageEdited",
+        facts(open, set.formatted("kubectl-set")).wanted().slips().getFirst().reason());
   }
 
   @Test

@@ -55,7 +55,7 @@ class SlipsTest {
             "metadata: {name: demo}\nspec: %s\nstatus: {access: '%s'}"
                 .formatted(spec, recorded.text()),
             KvCluster.class);
-    return Slips.of(cluster, Passwords.App.MANAGED).stream()
+    return Slips.of(cluster, AuthReading.NONE).stream()
         .map(Slip::reason)
         .collect(Collectors.joining(","));
   }
