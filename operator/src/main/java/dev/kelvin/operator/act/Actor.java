@@ -122,6 +122,14 @@ public final class Actor {
       }
       case Step.Join(int ordinal, long incarnation, var members) ->
           admin.join(node(seen, ordinal), incarnation, members);
+      case Step.Introduce(var ordinals) -> {
+        var addresses =
+            ordinals.stream().map(o -> names.host(names.pod(o)) + ":" + Names.PEER_PORT).toList();
+        for (int ordinal : ordinals) {
+          long incarnation = facts.pod(ordinal).flatMap(Pod::node).orElseThrow().incarnation();
+          admin.join(node(seen, ordinal), incarnation, addresses);
+        }
+      }
       case Step.Promote(long id, long member) ->
           admin.promote(voter(seen, facts, id, 0), id, member);
       case Step.Remove(long id, long member, _, _) ->
@@ -141,7 +149,12 @@ public final class Actor {
       case Step.StopPod(int ordinal, int sizeBefore) ->
           objects.scale(seen, ordinal, Integer.toString(sizeBefore));
       case Step.Wake(int size) -> objects.scale(seen, size, null);
-      case Step.DeleteClaim(var claim) -> objects.deleteClaim(names, claim);
+      case Step.ForceDeletePod(int ordinal, var uid) -> objects.forceDeletePod(names, ordinal, uid);
+      case Step.DeleteClaim(var claim, _) -> objects.deleteClaim(names, claim);
+      case Step.MarkOversized(var claim, long bytes) ->
+          objects.annotateClaim(names, claim, Map.of(Names.OVERSIZED, Long.toString(bytes)));
+      case Step.MarkAbandoned(var claim, long id) ->
+          objects.annotateClaim(names, claim, Map.of(Names.ABANDONED, Records.hex(id)));
       case Step.GrowVolume(var claim, long bytes) -> objects.growClaim(names, claim, bytes);
       case Step.RenewStatefulSet _ -> objects.orphanStatefulSet(seen);
       case Step.LabelLeader(int ordinal) -> objects.labelLeader(seen, ordinal);

@@ -15,6 +15,7 @@ import dev.kelvin.operator.facts.Facts;
 import dev.kelvin.operator.facts.Placement;
 import dev.kelvin.operator.facts.Pod;
 import dev.kelvin.operator.facts.Refusal;
+import dev.kelvin.operator.facts.Slip;
 import dev.kelvin.operator.facts.Standby;
 import dev.kelvin.operator.facts.StatefulSet;
 import dev.kelvin.operator.facts.Wanted;
@@ -22,12 +23,15 @@ import dev.kelvin.operator.facts.Wanted.RecoveryWish;
 import dev.kelvin.operator.report.Records;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ManagedFieldsEntry;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimStatus;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -231,8 +235,31 @@ public record Observation(
             .map(r -> new RecoveryWish(r.name(), r.survivor())),
         effective.clusterFormat(),
         effective.hibernate(),
-        Slips.of(cluster, auth.passwords().app()),
-        new Standby.Wish(effective.standby(), effective.failover()));
+        Stream.concat(Slips.of(cluster, auth).stream(), editedImage().stream()).toList(),
+        new Standby.Wish(effective.standby(), effective.failover()),
+        effective.storageClass(),
+        effective.replaceUnreachableAfter());
+  }
+
+  /** A policy may replace the image too, but then no other field manager has written an image. */
+  private Optional<Slip> editedImage() {
+    return Optional.ofNullable(statefulSet)
+        .filter(
+            set ->
+                set.getMetadata().getManagedFields().stream().anyMatch(Observation::isForeignImage))
+        .flatMap(Observation::image)
+        .filter(running -> !presentImage().equals(Optional.of(running)))
+        .map(
+            running ->
+                new Slip(
+                    "ImageEdited",
+                    "somebody has given its StatefulSet the image %s instead of %s: undo that, or set spec.image"
+                        .formatted(running, image)));
+  }
+
+  private static boolean isForeignImage(ManagedFieldsEntry fields) {
+    return !Names.FIELD_MANAGER.equals(fields.getManager())
+        && Serialization.asJson(fields).contains("\"f:image\"");
   }
 
   private StatefulSet set(io.fabric8.kubernetes.api.model.apps.StatefulSet set, Instant since) {
@@ -250,10 +277,7 @@ public record Observation(
         isAsBuilt(set) ? annotation(set, Names.CHILDREN).orElse("") : "",
         annotation(set, Names.FOUNDING).map(Records::founding),
         annotation(set, Names.RECOVERY).map(Records::recovery),
-        set.getSpec().getVolumeClaimTemplates().stream()
-            .findFirst()
-            .map(Observation::bytes)
-            .orElse(0L),
+        template(set).map(Observation::bytes).orElse(0L),
         showsSnapshot(set),
         ours,
         Optional.ofNullable(set.getMetadata().getDeletionTimestamp())
@@ -264,7 +288,8 @@ public record Observation(
                         ? Optional.empty()
                         : Optional.of(since)),
         uncreated,
-        sizeBeforeHibernation(set));
+        sizeBeforeHibernation(set),
+        template(set).map(Observation::storageClass).orElse(""));
   }
 
   private Optional<Pod> pod(Names names, io.fabric8.kubernetes.api.model.Pod pod) {
@@ -316,7 +341,45 @@ public record Observation(
                         || Children.isOwned(cluster, statefulSet, claim),
                     isProvided(claim),
                     isInherited(claim),
-                    Objects.requireNonNullElse(claim.getSpec().getStorageClassName(), "")));
+                    storageClass(claim),
+                    origin(claim),
+                    created(claim),
+                    annotation(claim, Names.OVERSIZED)
+                        .equals(Optional.of(Long.toString(bytes(claim)))),
+                    annotation(claim, Names.ABANDONED)
+                        .map(HexFormat::fromHexDigitsToLong)
+                        .orElse(0L)));
+  }
+
+  private static Optional<PersistentVolumeClaim> template(
+      io.fabric8.kubernetes.api.model.apps.StatefulSet set) {
+    return set.getSpec().getVolumeClaimTemplates().stream().findFirst();
+  }
+
+  private static String storageClass(PersistentVolumeClaim claim) {
+    return Objects.requireNonNullElse(claim.getSpec().getStorageClassName(), "");
+  }
+
+  private Claim.Origin origin(PersistentVolumeClaim claim) {
+    boolean awaitsNamedVolume = claim.getSpec().getVolumeName() != null && capacity(claim) == 0;
+    if (statefulSet == null
+        || !isWatched(claim)
+        || claim.getSpec().getDataSourceRef() != null
+        || created(claim).isBefore(created(cluster))
+        || awaitsNamedVolume) {
+      return Claim.Origin.OTHER;
+    }
+    // The times have whole seconds, so within one of them only the content tells.
+    int order = created(claim).compareTo(created(statefulSet));
+    boolean alike =
+        template(statefulSet)
+            .filter(t -> bytes(t) == bytes(claim))
+            .map(Observation::storageClass)
+            .filter(named -> named.isEmpty() || named.equals(storageClass(claim)))
+            .isPresent();
+    return order > 0 || (order == 0 && alike)
+        ? Claim.Origin.TEMPLATE
+        : Claim.Origin.EARLIER_TEMPLATE;
   }
 
   /**
