@@ -73,6 +73,7 @@ export function KeyView({ route: { key, at } }) {
             }} /><${Value} value=${entry.value} />`
           : html`<${Empty} title="This key does not exist">${versions.length ? "It was deleted. Its history is below." : "The history has no version of it."}<//>`
       }
+      ${versions[0]?.author?.explanation && html`<p class="explanation muted">The ${versions[0].author.explanation}.</p>`}
       ${versions.length > 0 && html`<${History} versions=${versions} more=${more} writable=${writable} at=${at} />`}`,
     )}`;
 }
@@ -100,7 +101,7 @@ function History({ versions, more, writable, at }) {
       ${versions.slice(0, more ? -1 : undefined).map(
         (entry, i) => html`<${ChangeRow} key="${entry.revision} ${entry.version}"
         change=${{ key, before: versions[i + 1], after: entry }} action=${["delete", "create"][entry.version] ?? "update"}
-        footer=${html`${entry.author?.explanation && html`<p class="muted">${entry.author.explanation}.</p>`}<div class="row">
+        footer=${html`<div class="row">
           <a class="button" href=${link("keys", { key, at: readAt(entry) })}>Show this version</a>
           ${writable && (i > 0 || at > 0) && html`<${UndoButton} scope=${{ key }} revision=${readAt(entry)}>Restore this version<//>`}
         </div>`}>

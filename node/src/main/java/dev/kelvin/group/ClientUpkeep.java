@@ -55,7 +55,8 @@ public final class ClientUpkeep implements AutoCloseable {
   }
 
   void receive(PeerMessage.Report report) {
-    threads.execute(() -> holders.hear(report.from(), reports.receive(report)));
+    long arrivedMillis = reports.nowMillis();
+    threads.execute(() -> holders.hear(report.from(), reports.receive(report), arrivedMillis));
   }
 
   void start() {

@@ -44,8 +44,7 @@ public final class ExpiryLog implements Lessor.Expiries {
   @Override
   public void expired(LeaseExpiry expiry) {
     counts.incrementAndGet(expiry.getReason());
-    boolean wasRenewed = expiry.hasHolder() && expiry.getReason() != Reason.NEVER_RENEWED;
-    (wasRenewed ? lost : unused).log(expiry);
+    (expiry.getRenewed() ? lost : unused).log(expiry);
   }
 
   /** Sums up what has had no line. For the thread of the lessor, every {@link #PERIOD_MILLIS}. */

@@ -51,7 +51,7 @@ public final class LeaseHolders implements LeaseListener {
   private static final int MAX_LATE_LEASES = 30;
   private static final int MAX_USER_CHARS = 128;
 
-  /** A member that has not run for so long has had no leader meanwhile. */
+  /** A member that has not run for so long has kept its clients waiting. */
   private static final long PAUSE_MILLIS = 2000;
 
   /** The lease that has come nearest to its expiry is the first. */
@@ -76,6 +76,7 @@ public final class LeaseHolders implements LeaseListener {
 
   // Used only by step().
   private long stepMillis;
+  private boolean hadLeader;
   private Survey survey = lastSurvey;
 
   /** One pass over all sightings, which can take several steps. */
@@ -211,17 +212,21 @@ public final class LeaseHolders implements LeaseListener {
   }
 
   /** Takes what another member reports. */
-  public void hear(long member, MemberReport report) {
-    long now = reports.nowMillis();
+  public void hear(long member, MemberReport report, long arrivedMillis) {
     for (var told : report.getSightingsList()) {
       var holder =
           holders.intern(
               new Holder(report.getHolders(told.getHolder()), told.getMember(), Optional.empty()));
       var sighting =
-          sighting(told.getLease(), holder, now - told.getIdleMillis(), leaderlessMillis.get());
+          sighting(
+              told.getLease(),
+              holder,
+              arrivedMillis - told.getIdleMillis(),
+              leaderlessMillis.get());
       if (sighting != null) {
         synchronized (sighting) {
-          sighting.hear(told, holder, told.getMember() == member, leaderlessMillis.get(), now);
+          sighting.hear(
+              told, holder, told.getMember() == member, leaderlessMillis.get(), arrivedMillis);
         }
       }
     }
@@ -231,8 +236,13 @@ public final class LeaseHolders implements LeaseListener {
   public void step() {
     long now = reports.nowMillis();
     var raft = status.get();
-    if (raft.leader() == 0 || now - stepMillis > PAUSE_MILLIS) {
+    // A member that starts has no leader, whatever the cluster has.
+    hadLeader |= raft.leader() != 0;
+    if (hadLeader && raft.leader() == 0) {
       leaderlessMillis.addAndGet(now - stepMillis);
+    }
+    if (now - stepMillis > PAUSE_MILLIS) {
+      sightings.values().forEach(sighting -> sighting.paused(now - stepMillis));
     }
     stepMillis = now;
 
@@ -341,7 +351,9 @@ public final class LeaseHolders implements LeaseListener {
     synchronized (sighting) {
       expiry
           .setHolder(sighting.holder.name())
-          .setIdleMillis(now - sighting.seenMillis)
+          .setRenewed(sighting.renewed)
+          // A report that was delayed makes its renewal seem later.
+          .setIdleMillis(Math.max(now - sighting.seenMillis, sighting.ttlMillis))
           .setWaitMillis(sighting.waitMillis)
           .setLeaderlessMillis(leaderlessMillis.get() - sighting.leaderlessBeforeMillis);
       return expiry.setReason(reason(sighting, expiry.getLeaderlessMillis())).build();

@@ -81,6 +81,14 @@ final class Sighting {
     return late;
   }
 
+  /** Notes that this process has not run, so that renewals have waited in its sockets. */
+  synchronized void paused(long millis) {
+    if (local) {
+      waitMillis = Math.max(waitMillis, millis);
+      news = true;
+    }
+  }
+
   /** Clients renew after a third or half of the time. */
   private boolean isLate(long gapMillis) {
     return gapMillis > ttlMillis / 3 * 2;
@@ -130,7 +138,8 @@ final class Sighting {
         Math.abs(laterMillis) > SAME_MILLIS
             ? Long.signum(laterMillis)
             : Boolean.compare(told.getRenewed(), renewed);
-    if (order < 0) {
+    // Hearsay can be so delayed that it seems newer.
+    if (order < 0 || (laterMillis > SAME_MILLIS && !firstHand)) {
       return;
     }
     if (order > 0) {

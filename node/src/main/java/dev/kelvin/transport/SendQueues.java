@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Tells which TCP connections have sent bytes that the other host has not acknowledged. Only Linux
- * lists that. The list is read at the first question.
+ * Tells which TCP connections are sending bytes again because the other host has not acknowledged
+ * them. Only Linux lists that. The list is read at the first question.
  */
 @NullMarked
 public final class SendQueues {
@@ -33,7 +33,7 @@ public final class SendQueues {
   private static final int LOCAL_PORT = 2;
   private static final int REMOTE_HOST = 3;
   private static final int REMOTE_PORT = 4;
-  private static final int UNACKNOWLEDGED_BYTES = 6;
+  private static final int RETRANSMISSIONS = 10;
 
   private record Link(int localPort, InetSocketAddress remote) {}
 
@@ -45,7 +45,7 @@ public final class SendQueues {
       try (var lines = Files.lines(table)) {
         for (var line : (Iterable<String>) lines.skip(1)::iterator) {
           var row = COLUMNS.splitToList(line);
-          if (HexFormat.fromHexDigits(row.get(UNACKNOWLEDGED_BYTES)) != 0) {
+          if (HexFormat.fromHexDigits(row.get(RETRANSMISSIONS)) != 0) {
             var remote =
                 new InetSocketAddress(
                     host(row.get(REMOTE_HOST)), HexFormat.fromHexDigits(row.get(REMOTE_PORT)));

@@ -45,6 +45,7 @@ class LeaseHoldersTest {
     final MemberReports reports;
     final LeaseHolders holders;
     final Holder client;
+    boolean isCutOff;
 
     Node(long id, long maxSightings) {
       reports =
@@ -55,7 +56,13 @@ class LeaseHoldersTest {
               ConnectionCounts::getDefaultInstance,
               () -> nowMillis);
       holders =
-          new LeaseHolders(id, () -> status(id), store, store::cluster, reports, maxSightings);
+          new LeaseHolders(
+              id,
+              () -> status(id, isCutOff ? 0 : leader),
+              store,
+              store::cluster,
+              reports,
+              maxSightings);
       client = holders.holder("app", "10.0.0.%d:4000".formatted(id), Optional.empty());
       running.put(id, this);
     }
@@ -71,12 +78,12 @@ class LeaseHoldersTest {
     }
   }
 
-  private RaftStatus status(long id) {
+  private RaftStatus status(long id, long knownLeader) {
     return new RaftStatus(
         id,
         RaftStatus.Role.FOLLOWER,
         term,
-        leader,
+        knownLeader,
         0,
         0,
         0,
@@ -91,7 +98,7 @@ class LeaseHoldersTest {
   private void send(PeerMessage message) {
     var to = running.get(message.to());
     if (to != null) {
-      to.holders.hear(message.from(), to.reports.receive((PeerMessage.Report) message));
+      to.holders.hear(message.from(), to.reports.receive((PeerMessage.Report) message), nowMillis);
     }
   }
 
@@ -172,6 +179,28 @@ class LeaseHoldersTest {
 
     assertEquals(Reason.NO_LEADER, restarted.explain().getReason());
     assertEquals(9000, restarted.explain().getLeaderlessMillis());
+  }
+
+  @Test
+  void theStartOfAMemberIsNoOutage() {
+    node(2).renew(0);
+    var starting = new Node(3, 100);
+    starting.isCutOff = true;
+    term++;
+    pass(8000);
+    starting.isCutOff = false;
+    pass(2000);
+
+    running.values().forEach(node -> assertEquals(0, node.explain().getLeaderlessMillis()));
+  }
+
+  @Test
+  void aPauseOfTheMemberCountsAsAWait() {
+    node(2).renew(0);
+    nowMillis += 8000;
+    pass(2000);
+
+    assertEquals(Reason.CLUSTER_SLOW, node(1).explain().getReason());
   }
 
   @Test

@@ -505,6 +505,26 @@ class ConsoleIT {
   }
 
   @Test
+  void aLateLeaseIsShownAndItsExpiryIsExplained() {
+    open("clients");
+    long lease = asRoot(node.leases()).leaseGrant(Feed.grant(0, 24)).getID();
+    asRoot(node.kv()).put(Feed.put("late/key", "leased", lease));
+    var token = Logins.token(node, "root", "secret");
+    try (var renewals = new KeepAliveClient(node.clientAddress(), false, token)) {
+      renewals.renew(lease);
+      node.await(
+          "it is overdue",
+          Duration.ofSeconds(30),
+          () -> browser.texts(".badge").contains("overdue"));
+      browser.awaitText("tbody", "%016x".formatted(lease));
+      node.await("it has expired", Duration.ofSeconds(30), () -> keys("late").isEmpty());
+    }
+
+    open("keys?key=late/key");
+    browser.awaitText(".explanation", "the client answered pings, but stopped renewing");
+  }
+
+  @Test
   void aNewTabSharesTheSessionAndItsEnd() {
     open("users");
     var first = browser.driver.getWindowHandle();

@@ -213,13 +213,19 @@ class RestIT {
 
   @Test
   @Order(5)
-  void aWatchOfWhatIsCompactedIsRefused() throws Exception {
+  void aWatchOfWhatIsCompactedIsRefusedUnlessItHasMissedNothing() throws Exception {
     var node = cluster.nodes.getFirst();
     long now = put(node, "compacted", "now");
     node.kv().compact(CompactionRequest.newBuilder().setRevision(now).build());
     var refused = send(node, "GET", "/v1/watch?from=1", "");
     assertEquals(410, refused.statusCode(), refused.body());
     assertEquals(now, json(refused).getJsonNumber("compactRevision").longValue());
+
+    try (var quiet = new EventReader(node, "/v1/watch/untouched", 1)) {
+      assertEquals("begin", quiet.next().name());
+      long first = put(node, "untouched", "at last");
+      assertEquals(first, quiet.next().id());
+    }
   }
 
   @Test

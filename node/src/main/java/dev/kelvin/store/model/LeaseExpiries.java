@@ -30,7 +30,7 @@ public final class LeaseExpiries {
             lease,
             holder(expiry.getHolder()),
             reason(expiry.getReason()),
-            expiry.getReason() == Reason.NEVER_RENEWED ? "granted" : "last renewed",
+            expiry.getRenewed() ? "last renewed" : "granted",
             seconds(expiry.getIdleMillis()),
             cluster(expiry));
   }
