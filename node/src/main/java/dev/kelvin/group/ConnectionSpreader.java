@@ -54,25 +54,23 @@ final class ConnectionSpreader {
         present.stream().mapToLong(MemberReports.Presence::sinceMillis).max().orElse(0);
     if (!voters.contains(self)
         || present.size() < voters.size()
+        || present.stream().anyMatch(member -> member.connections().getStopping())
         || status.get().leader() == 0
         || reports.nowMillis() - sinceMillis < REST_MILLIS) {
       return;
     }
     var connections = ClientConnections.PROCESS;
     var counts = present.stream().map(MemberReports.Presence::connections).toList();
-    int moved =
-        spreading.step(
-            counts.get(voters.indexOf(self)),
-            counts,
-            connections::ofGrpc,
-            sinceMillis,
-            reports.nowMillis());
+    var own = counts.get(voters.indexOf(self));
+    int moved = spreading.step(own, counts, connections::ofGrpc, sinceMillis, reports.nowMillis());
     moves.add(moved);
     if (moved > 0 && notice.due()) {
       LOG.infof(
-          "asking some clients to connect again, to spread them: the voters have %s connections, %s with watches",
-          counts.stream().map(ConnectionCounts::getAll).toList(),
-          counts.stream().map(ConnectionCounts::getStreaming).toList());
+          "asking some clients to connect again, to spread them: this member has %d of %d connections, and %d of %d with watches",
+          own.getAll(),
+          counts.stream().mapToInt(ConnectionCounts::getAll).sum(),
+          own.getStreaming(),
+          counts.stream().mapToInt(ConnectionCounts::getStreaming).sum());
     }
   }
 }

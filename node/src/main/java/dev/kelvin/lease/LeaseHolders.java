@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -53,6 +54,8 @@ public final class LeaseHolders implements LeaseListener {
 
   /** A member that has not run for so long has kept its clients waiting. */
   private static final long PAUSE_MILLIS = 2000;
+
+  private static final long STORE_LAG_MILLIS = 3000;
 
   /** The lease that has come nearest to its expiry is the first. */
   public static final Comparator<LateLease> LATEST_FIRST =
@@ -123,33 +126,29 @@ public final class LeaseHolders implements LeaseListener {
 
   public void granted(long lease, long ttlSeconds, Holder holder) {
     // Half of the room is kept for leases that are renewed.
-    if (sightings.size() < maxSightings / 2) {
-      var sighting = new Sighting(ttlSeconds, holder, reports.nowMillis(), leaderlessMillis.get());
-      sighting.seeHere(holder);
-      sightings.put(lease, sighting);
-      forgetIfGone(lease);
-    }
-  }
-
-  private void forgetIfGone(long lease) {
-    if (reader.lease(lease) == null) {
-      sightings.remove(lease);
-    }
-  }
-
-  /** Returns null for a lease that does not exist, or finds no room. */
-  private @Nullable Sighting sighting(
-      long id, Holder holder, long seenMillis, long leaderlessBeforeMillis) {
-    var known = sightings.get(id);
-    var lease = known == null && sightings.size() < maxSightings ? reader.lease(id) : null;
-    if (lease == null) {
-      return known;
-    }
     var sighting =
-        sightings.computeIfAbsent(
-            id, _ -> new Sighting(lease.ttl(), holder, seenMillis, leaderlessBeforeMillis));
-    forgetIfGone(id);
-    return sighting;
+        sightings.size() < maxSightings / 2
+            ? sighting(lease, ttlSeconds, holder, reports.nowMillis(), leaderlessMillis.get())
+            : null;
+    if (sighting != null) {
+      synchronized (sighting) {
+        if (!sighting.renewed) {
+          sighting.seeHere(holder);
+        }
+      }
+    }
+  }
+
+  /** Returns null if there is no room. The store may be behind, and not have the lease yet. */
+  private @Nullable Sighting sighting(
+      long lease, long ttlSeconds, Holder holder, long seenMillis, long leaderlessBeforeMillis) {
+    return sightings.computeIfAbsent(
+        lease,
+        _ ->
+            sightings.size() < maxSightings
+                ? new Sighting(
+                    ttlSeconds, holder, seenMillis, leaderlessBeforeMillis, reports.nowMillis())
+                : null);
   }
 
   /** Notes that a renewal has arrived. */
@@ -172,16 +171,19 @@ public final class LeaseHolders implements LeaseListener {
     /** Notes the answer, which is 0 seconds for a lease that has ended. */
     public void granted(long seconds) {
       if (seconds > 0) {
-        end(true);
+        end(true, seconds);
       }
     }
 
     public void failed() {
-      end(false);
+      var known = reader.lease(lease);
+      if (known != null) {
+        end(false, known.ttl());
+      }
     }
 
-    private void end(boolean granted) {
-      var sighting = sighting(lease, holder, arrivedMillis, leaderlessBeforeMillis);
+    private void end(boolean granted, long ttlSeconds) {
+      var sighting = sighting(lease, ttlSeconds, holder, arrivedMillis, leaderlessBeforeMillis);
       if (sighting == null) {
         return;
       }
@@ -220,6 +222,7 @@ public final class LeaseHolders implements LeaseListener {
       var sighting =
           sighting(
               told.getLease(),
+              told.getTtlSeconds(),
               holder,
               arrivedMillis - told.getIdleMillis(),
               leaderlessMillis.get());
@@ -253,8 +256,12 @@ public final class LeaseHolders implements LeaseListener {
     var report = new Report();
     for (int i = 0; i < STEP_SIGHTINGS && survey.rest.hasNext(); i++) {
       var next = survey.rest.next();
-      examine(next.getValue(), queues, now);
-      survey(next.getKey(), next.getValue(), report, now);
+      if (mayExist(next.getKey(), next.getValue(), now)) {
+        examine(next.getValue(), queues, now);
+        survey(next.getKey(), next.getValue(), report, now);
+      } else {
+        sightings.remove(next.getKey(), next.getValue());
+      }
     }
     report.send();
     if (!survey.rest.hasNext()) {
@@ -262,23 +269,30 @@ public final class LeaseHolders implements LeaseListener {
     }
   }
 
+  /** The store does not tell of the end of a lease that had ended before its sighting came. */
+  private boolean mayExist(long lease, Sighting sighting, long nowMillis) {
+    sighting.confirmed = sighting.confirmed || reader.lease(lease) != null;
+    return sighting.confirmed || nowMillis - sighting.createdMillis < STORE_LAG_MILLIS;
+  }
+
   /** Pings a holder that has let half of its time pass, and notes what comes of it. */
   private static void examine(Sighting sighting, SendQueues queues, long nowMillis) {
     GrpcConnection connection;
+    OptionalLong pingedNanos;
     synchronized (sighting) {
       if (sighting.holder.connection().isEmpty()
           || nowMillis - sighting.seenMillis < sighting.ttlMillis / 2) {
         return;
       }
       connection = sighting.holder.connection().get();
-      if (!sighting.pinged) {
-        sighting.pinged = true;
-        connection.ping();
+      pingedNanos = sighting.pingedNanos;
+      if (pingedNanos.isEmpty()) {
+        sighting.pingedNanos = OptionalLong.of(connection.ping());
         return;
       }
     }
     var finding =
-        switch (connection.echo(queues)) {
+        switch (connection.echo(pingedNanos.getAsLong(), queues)) {
           case ANSWERED -> Reason.STOPPED_RENEWING;
           case UNANSWERED -> Reason.CLIENT_PAUSED;
           case UNDELIVERED -> Reason.CLIENT_UNREACHABLE;
@@ -286,7 +300,7 @@ public final class LeaseHolders implements LeaseListener {
         };
     synchronized (sighting) {
       // A client that has stopped renewing may close its connection later.
-      if (sighting.pinged
+      if (sighting.pingedNanos.equals(pingedNanos)
           && sighting.local
           && sighting.finding != finding
           && sighting.finding != Reason.STOPPED_RENEWING) {

@@ -4,6 +4,7 @@ import dev.kelvin.proto.care.LateLease;
 import dev.kelvin.proto.history.LeaseExpiry.Reason;
 import dev.kelvin.proto.report.LeaseSighting;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
@@ -40,7 +41,17 @@ final class Sighting {
   long leaderlessBeforeMillis;
 
   Reason finding = Reason.NO_RENEWAL;
-  boolean pinged;
+
+  /** When the holder was pinged, if that has happened since its last renewal. */
+  OptionalLong pingedNanos = OptionalLong.empty();
+
+  /**
+   * Whether this member's store has been seen to have the lease, so that it will tell of its end.
+   */
+  boolean confirmed;
+
+  /** When this member first heard of the lease. */
+  final long createdMillis;
 
   /** Whether the other members are still to be told. */
   boolean news;
@@ -48,7 +59,13 @@ final class Sighting {
   private long longestGapMillis;
   private long lateMillis;
 
-  Sighting(long ttlSeconds, Holder holder, long seenMillis, long leaderlessBeforeMillis) {
+  Sighting(
+      long ttlSeconds,
+      Holder holder,
+      long seenMillis,
+      long leaderlessBeforeMillis,
+      long nowMillis) {
+    createdMillis = nowMillis;
     ttlMillis = TimeUnit.SECONDS.toMillis(ttlSeconds);
     this.holder = holder;
     this.seenMillis = seenMillis;
@@ -59,7 +76,7 @@ final class Sighting {
     holder = client;
     local = true;
     finding = Reason.NO_RENEWAL;
-    pinged = false;
+    pingedNanos = OptionalLong.empty();
     news = true;
   }
 
@@ -119,6 +136,7 @@ final class Sighting {
   LeaseSighting.Builder report(long leaderlessMillis, long nowMillis) {
     return LeaseSighting.newBuilder()
         .setMember(holder.member())
+        .setTtlSeconds(ttlMillis / 1000)
         .setRenewed(renewed)
         .setIdleMillis(nowMillis - seenMillis)
         .setWaitMillis(waitMillis)
@@ -134,12 +152,10 @@ final class Sighting {
   void hear(
       LeaseSighting told, Holder client, boolean firstHand, long leaderlessMillis, long nowMillis) {
     long laterMillis = nowMillis - told.getIdleMillis() - seenMillis;
-    int order =
-        Math.abs(laterMillis) > SAME_MILLIS
-            ? Long.signum(laterMillis)
-            : Boolean.compare(told.getRenewed(), renewed);
-    // Hearsay can be so delayed that it seems newer.
-    if (order < 0 || (laterMillis > SAME_MILLIS && !firstHand)) {
+    // Hearsay can be so delayed that it seems newer, and so can the report of a grant.
+    int byTime = Math.abs(laterMillis) > SAME_MILLIS ? Long.signum(laterMillis) : 0;
+    int order = told.getRenewed() == renewed ? byTime : Boolean.compare(told.getRenewed(), renewed);
+    if (order < 0 || (order > 0 && renewed && !firstHand)) {
       return;
     }
     if (order > 0) {

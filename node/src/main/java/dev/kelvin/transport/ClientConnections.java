@@ -78,6 +78,7 @@ public final class ClientConnections {
   private final SequencedSet<ClientConnection> draining = new LinkedHashSet<>();
 
   private long drainingDescriptors;
+  private boolean stopping;
 
   /** Those of other evicted connections that their event loops have not closed yet. */
   private long closingDescriptors;
@@ -304,8 +305,17 @@ public final class ClientConnections {
     return streaming.sizeOf(owner) + others.sizeOf(owner);
   }
 
+  /** Notes that the ports close, so that other members do not take this one for idle. */
+  public synchronized void stopping() {
+    stopping = true;
+  }
+
   public synchronized ConnectionCounts counts() {
-    return ConnectionCounts.newBuilder().setAll(size()).setStreaming(streaming.size()).build();
+    return ConnectionCounts.newBuilder()
+        .setAll(size())
+        .setStreaming(streaming.size())
+        .setStopping(stopping)
+        .build();
   }
 
   public List<GrpcConnection> ofGrpc() {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -39,8 +40,7 @@ public final class GrpcConnection implements Spreading.Connection {
   private final String host;
   private final Runnable ping;
   private final Set<Stream> streams = ConcurrentHashMap.newKeySet(2);
-  private volatile boolean pinged;
-  private volatile long pingedNanos;
+  private volatile long pingedNanos = System.nanoTime();
   private volatile boolean moved;
 
   private GrpcConnection(Channel channel, ClientConnection counted, Runnable ping) {
@@ -65,25 +65,37 @@ public final class GrpcConnection implements Spreading.Connection {
     return Optional.ofNullable(channel.attr(KEY).get());
   }
 
-  /** Sends a ping, unless the client has not answered the last one. */
-  public void ping() {
-    if (channel.isOpen() && (!pinged || hasAnswered())) {
+  /**
+   * Sends a ping, unless the client has not answered the last one. For one thread at a time.
+   *
+   * @return when that ping was sent
+   */
+  public long ping() {
+    if (hasAnswered(pingedNanos)) {
       pingedNanos = System.nanoTime();
-      pinged = true;
-      channel.eventLoop().execute(ping);
+      onEventLoop(ping);
+    }
+    return pingedNanos;
+  }
+
+  private boolean hasAnswered(long sentNanos) {
+    return counted.readNanos - sentNanos > 0;
+  }
+
+  private void onEventLoop(Runnable action) {
+    try {
+      channel.eventLoop().execute(action);
+    } catch (RejectedExecutionException e) {
+      // The member stops, which closes the connection.
     }
   }
 
-  private boolean hasAnswered() {
-    return counted.readNanos - pingedNanos > 0;
-  }
-
-  /** Tells what has come of the last ping. Can read a file of the system. */
-  public Echo echo(SendQueues queues) {
+  /** Tells what has come of a ping. Can read a file of the system. */
+  public Echo echo(long sentNanos, SendQueues queues) {
     if (!channel.isOpen()) {
       return Echo.CLOSED;
     }
-    if (hasAnswered()) {
+    if (hasAnswered(sentNanos)) {
       return Echo.ANSWERED;
     }
     return queues.isUnacknowledged(channel) ? Echo.UNDELIVERED : Echo.UNANSWERED;
@@ -112,14 +124,12 @@ public final class GrpcConnection implements Spreading.Connection {
     }
     moved = true;
     var resumable = List.copyOf(streams);
-    channel
-        .eventLoop()
-        .execute(
-            () -> {
-              // grpc-java sends GOAWAY, and closes when the last call has ended.
-              var _ = channel.close();
-              resumable.forEach(Stream::endForMove);
-            });
+    onEventLoop(
+        () -> {
+          // grpc-java sends GOAWAY, and closes when the last call has ended.
+          var _ = channel.close();
+          resumable.forEach(Stream::endForMove);
+        });
     return true;
   }
 }

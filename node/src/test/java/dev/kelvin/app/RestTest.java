@@ -275,7 +275,7 @@ class RestTest extends ServerTestBase {
     send("PUT", "/v1/kv/a", BodyPublishers.ofString("2"));
     long now = fake.store.revision();
     fake.store.compactRevision = now;
-    var compacted = "what the watch is to be told of next has been compacted";
+    var compacted = "the next changes for this watch have been compacted";
     assertProblem(410, compacted, send("GET", "/v1/watch/a?from=" + (now - 1)));
     assertProblem(410, compacted, send("GET", "/v1/watch", "Last-Event-ID", "0"));
     assertProblem(

@@ -155,6 +155,19 @@ class LeaseHoldersTest {
   }
 
   @Test
+  void aRenewalCountsBeforeTheStoreHasTheLeaseAndAgainstALateReportOfItsGrant() {
+    node(2).holders.begin(77, node(2).client).granted(TTL_SECONDS);
+    node(2).holders.begin(78, node(2).client).granted(TTL_SECONDS);
+    pass(1000);
+    feed.run(Feed.grant(77, TTL_SECONDS));
+    node(3).holders.granted(77, TTL_SECONDS, node(3).client);
+    pass(10_000);
+
+    assertTrue(node(1).holders.explain(77, TTL_SECONDS).getRenewed());
+    assertFalse(node(1).holders.explain(78, TTL_SECONDS).hasHolder(), "it never came to exist");
+  }
+
+  @Test
   void theNextLeaderKnowsTheClientOfOneThatHasFailed() {
     node(1).renew(0);
     pass(500);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.base.Strings;
 import com.google.common.collect.Iterables;
 import dev.kelvin.checker.process.NodeProcess;
+import dev.kelvin.store.Feed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -129,6 +130,21 @@ class LostLeasesIT {
         run(rules.formatted("-D"));
       }
       lock.assertLost("the link to the client was cut");
+    }
+  }
+
+  @Test
+  void aClientThatStopsRenewingManyLeasesHasOneReasonForAll() throws Exception {
+    var leader = cluster.leader();
+    try (var renewals = new KeepAliveClient(cluster.nodes.getFirst().clientAddress(), false)) {
+      for (int i = 0; i < 300; i++) {
+        renewals.renew(cluster.nodes.getLast().leases().leaseGrant(Feed.grant(0, 15)).getID());
+      }
+
+      leader.await(
+          "all have expired",
+          LIMIT,
+          () -> Scrape.of(leader).sum("kelvin_lease_expiries_total", "stopped_renewing") == 300);
     }
   }
 

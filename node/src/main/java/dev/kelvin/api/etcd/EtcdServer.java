@@ -251,6 +251,7 @@ public final class EtcdServer implements AutoCloseable {
     if (servers.isEmpty()) {
       return;
     }
+    ClientConnections.PROCESS.stopping();
     servers.forEach(Server::shutdown);
     inner.stop();
     context.lockWaiters.stop();

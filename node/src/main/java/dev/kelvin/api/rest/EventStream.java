@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  */
 final class EventStream extends OutboundQueue<EventStream.Item> implements WatchSink {
   static final String TYPE = "text/event-stream";
-  static final String COMPACTED = "what the watch is to be told of next has been compacted";
+  static final String COMPACTED = "the next changes for this watch have been compacted";
 
   /** Bytes of events of one revision beyond which the revision is written in several parts. */
   static final long PART_BYTES = 1 << 20;
