@@ -79,6 +79,7 @@ class OutsideChangesIT {
     OTHER.secret("new-root", "{password: '%s'}".formatted(password));
     var renamed = new Cluster(OTHER, "new");
     renamed.applyWithDefaults(spec);
+    renamed.awaitField("readyReplicas", "3");
     renamed.awaitSettled(3);
 
     var after = renamed.status();

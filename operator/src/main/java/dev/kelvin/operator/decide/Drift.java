@@ -20,11 +20,7 @@ final class Drift {
   private static Optional<Trouble> outsiders(View view) {
     var names =
         view.members().stream()
-            .filter(
-                member ->
-                    view.serving().isPresent()
-                        && member.ordinal() < 0
-                        && view.podOf(member).isEmpty())
+            .filter(member -> view.serving().isPresent() && view.ordinalOf(member) < 0)
             .map(view::describe)
             .collect(Collectors.joining(", "));
     return names.isEmpty()

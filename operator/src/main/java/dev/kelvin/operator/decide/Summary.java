@@ -46,14 +46,15 @@ public record Summary(
   static Summary of(View view) {
     var members =
         view.members().stream()
-            .sorted(Comparator.comparingInt(Member::ordinal).thenComparingLong(Member::id))
+            .sorted(Comparator.comparingInt(view::ordinalOf).thenComparingLong(Member::id))
             .map(m -> one(view, m))
             .toList();
     return new Summary(
         view.founding(),
         view.members().stream()
-            .filter(m -> view.leads(m) && m.ordinal() >= 0)
-            .map(Member::ordinal)
+            .filter(view::leads)
+            .map(view::ordinalOf)
+            .filter(ordinal -> ordinal >= 0)
             .findFirst(),
         members,
         (int) members.stream().filter(OneMember::healthy).count(),
@@ -68,7 +69,7 @@ public record Summary(
         view.serving().map(l -> view.leads(member) ? 0L : Math.max(0, l.commit() - member.match()));
     return new OneMember(
         member.id(),
-        member.ordinal(),
+        view.ordinalOf(member),
         role,
         view.healthy(member),
         lag,

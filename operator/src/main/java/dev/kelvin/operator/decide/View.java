@@ -222,6 +222,11 @@ final class View {
         .findFirst();
   }
 
+  /** The ordinal of the pod that runs a member, even if its listed address is another one. */
+  int ordinalOf(Member member) {
+    return podOf(member).map(Pod::ordinal).orElse(member.ordinal());
+  }
+
   /**
    * Whether a member is a voter that works. The leader must have heard from it recently, and it
    * must have caught up. If it is a pod of the StatefulSet, it must also answer and not be in
@@ -323,7 +328,7 @@ final class View {
    * the text says how.
    */
   String describe(Member member) {
-    int ordinal = podOf(member).map(Pod::ordinal).orElse(member.ordinal());
+    int ordinal = ordinalOf(member);
     return ordinal >= 0
         ? pod(ordinal)
         : "member %1$s at %2$s, which is none of the pods (see that it runs, or remove it: etcdctl member remove %1$s)"

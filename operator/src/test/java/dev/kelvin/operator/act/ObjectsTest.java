@@ -125,6 +125,14 @@ class ObjectsTest {
     assertEquals("p-2", only().body().at("/deleteOptions/preconditions/uid").asText());
   }
 
+  @Test
+  void aPodIsDeletedByForceButNotItsSuccessor() {
+    objects.forceDeletePod(NAMES, 2, "p-2");
+    assertEquals("DELETE /api/v1/namespaces/shop/pods/demo-2", only().toString());
+    assertEquals("p-2", only().body().at("/preconditions/uid").asText());
+    assertEquals("0", only().body().at("/gracePeriodSeconds").asText());
+  }
+
   /** No such pod can be evicted. */
   @Test
   void aPodThatSomebodyElsesBudgetSelectsTooIsDeleted() {

@@ -50,6 +50,7 @@ class DriftTest {
   void aMemberWhoseAddressWasChangedIsNoStranger() {
     listElsewhere(2);
     assertEquals("AddressDiffers", given.waits());
+    assertEquals(2, given.decision().summary().members().getLast().ordinal());
     assertEquals("NoRisk", given.condition(Condition.Type.AT_RISK).reason());
   }
 

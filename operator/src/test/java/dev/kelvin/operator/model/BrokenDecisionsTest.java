@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
 /** The model finds what other operators did wrong: each mistake here ends some seed's run. */
@@ -41,30 +42,35 @@ class BrokenDecisionsTest {
   }
 
   private static void caught(Mistake mistake, long from, String finding) {
-    caughtDeciding(
-        (facts, now) -> {
-          var right = Decide.decide(facts, now);
-          return mistake
-              .instead(facts, right)
-              .map(
-                  step ->
-                      new Decision(
-                          step,
-                          right.budget(),
-                          right.operation(),
-                          right.conditions(),
-                          right.summary()))
-              .orElse(right);
-        },
-        from,
-        finding);
+    caughtDeciding(with(mistake), from, finding);
+  }
+
+  private static void caughtInMoves(Mistake mistake, String finding) {
+    caughtIn(seed -> Scenario.withMoves(seed, with(mistake)), 0, finding);
+  }
+
+  private static BiFunction<Facts, Instant, Decision> with(Mistake mistake) {
+    return (facts, now) -> {
+      var right = Decide.decide(facts, now);
+      return mistake
+          .instead(facts, right)
+          .map(
+              step ->
+                  new Decision(
+                      step, right.budget(), right.operation(), right.conditions(), right.summary()))
+          .orElse(right);
+    };
   }
 
   private static void caughtDeciding(
       BiFunction<Facts, Instant, Decision> decide, long from, String finding) {
+    caughtIn(seed -> new Scenario(seed, decide), from, finding);
+  }
+
+  private static void caughtIn(LongFunction<Scenario> lives, long from, String finding) {
     for (long seed = from; seed < from + SEEDS; seed++) {
       try {
-        new Scenario(seed, decide).run();
+        lives.apply(seed).run();
       } catch (AssertionError e) {
         assertTrue(e.getMessage().startsWith("seed " + seed + ": "), e.getMessage());
         assertTrue(e.getMessage().contains(finding), e.getMessage());
@@ -387,6 +393,35 @@ class BrokenDecisionsTest {
                             .findFirst()
                             .map(m -> new Step.Remove(l.cluster(), m.id(), m.ordinal(), "down"))),
         "leaves no quorum");
+  }
+
+  @Test
+  void movingAMemberBeforeAVolumeCanBeHad() {
+    caughtInMoves(
+        (facts, right) ->
+            leader(facts)
+                .filter(
+                    _ -> right.step() instanceof Step.Wait(var why, _) && why.equals("VolumeTrial"))
+                .filter(
+                    l -> l.members().size() >= 3 && l.members().stream().allMatch(Member::active))
+                .flatMap(
+                    l ->
+                        l.members().stream()
+                            .filter(m -> m.id() != l.member())
+                            .findFirst()
+                            .map(m -> new Step.Remove(l.cluster(), m.id(), m.ordinal(), "moves"))),
+        "is wanted and has its data");
+  }
+
+  @Test
+  void forcingAPodAwayBeforeItsMemberIsRemoved() {
+    caughtInMoves(
+        (facts, right) ->
+            right.step() instanceof Step.Remove(_, _, int ordinal, var why)
+                    && why.contains("unreachable")
+                ? facts.pod(ordinal).map(pod -> new Step.ForceDeletePod(ordinal, pod.uid()))
+                : Optional.empty(),
+        "deletes the pod of a member by force");
   }
 
   private static Optional<NodeStatus> leader(Facts facts) {
