@@ -248,7 +248,7 @@ public record ApiError(int code, String text) {
   public static final ApiError NO_LEADER = new ApiError(UNAVAILABLE, "etcdserver: no leader");
   public static final ApiError STOPPED = new ApiError(UNAVAILABLE, "etcdserver: server stopped");
   public static final ApiError MOVED =
-      new ApiError(UNAVAILABLE, "kelvin: connect again, so that clients spread over the members");
+      new ApiError(UNAVAILABLE, "kelvin: connect again, to reach another member");
   public static final ApiError BROKEN_OFF =
       new ApiError(UNAVAILABLE, "kelvin: the node has broken the response off");
   public static final ApiError LEARNER =

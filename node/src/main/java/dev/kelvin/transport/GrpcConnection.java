@@ -41,6 +41,7 @@ public final class GrpcConnection implements Spreading.Connection {
   private final Runnable ping;
   private final Set<Stream> streams = ConcurrentHashMap.newKeySet(2);
   private volatile long pingedNanos = System.nanoTime();
+  private volatile boolean called;
   private volatile boolean moved;
 
   private GrpcConnection(Channel channel, ClientConnection counted, Runnable ping) {
@@ -122,14 +123,30 @@ public final class GrpcConnection implements Spreading.Connection {
     if (moved || !channel.isOpen() || !streams.stream().allMatch(Stream::isResumable)) {
       return false;
     }
+    move();
+    return true;
+  }
+
+  /** Notes that the client uses this connection, and does not just keep it in reserve. */
+  public void called() {
+    called = true;
+  }
+
+  /** Asks a client that has made calls to connect again, because this member serves no more. */
+  public void dismiss() {
+    if (called && !moved) {
+      move();
+    }
+  }
+
+  private void move() {
     moved = true;
-    var resumable = List.copyOf(streams);
+    var open = List.copyOf(streams);
     onEventLoop(
         () -> {
           // grpc-java sends GOAWAY, and closes when the last call has ended.
           var _ = channel.close();
-          resumable.forEach(Stream::endForMove);
+          open.forEach(Stream::endForMove);
         });
-    return true;
   }
 }

@@ -1,5 +1,6 @@
 package dev.kelvin.process;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,8 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.checker.process.Place;
 import dev.kelvin.proto.care.State;
+import dev.kelvin.proto.etcdserverpb.KVGrpc;
 import dev.kelvin.proto.etcdserverpb.MemberAddRequest;
 import dev.kelvin.proto.etcdserverpb.MemberRemoveRequest;
+import io.grpc.ConnectivityState;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -161,9 +167,25 @@ class MembershipIT {
     var leader = cluster.leader();
     var removed = cluster.nodes.stream().filter(n -> n != leader).findFirst().orElseThrow();
     long id = removed.status().getHeader().getMemberId();
+    var channel = removed.connect();
+    KVGrpc.newBlockingStub(channel).range(Kv.range("any"));
     leader.members().memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
     removed.await(
         "noted", Duration.ofSeconds(20), () -> removed.output().contains("of no further use"));
+    try (var http = new Socket(removed.place.host(), removed.place.httpPort())) {
+      http.getOutputStream()
+          .write("GET /version HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(UTF_8));
+      var answer = new BufferedReader(new InputStreamReader(http.getInputStream(), UTF_8)).lines();
+      assertTrue(
+          answer
+              .takeWhile(line -> !line.isEmpty())
+              .anyMatch("connection: close"::equalsIgnoreCase));
+    }
+    removed.await(
+        "its clients have left",
+        Duration.ofSeconds(20),
+        () -> channel.getState(false) != ConnectivityState.READY);
+    channel.shutdownNow();
     removed.stop();
     // As on a disk where only the log and the store know of it yet.
     var identity = together.resolve(removed.name).resolve("identity");

@@ -2,9 +2,11 @@ package dev.kelvin.api.etcd.stream;
 
 import dev.kelvin.api.etcd.wire.GrpcStream;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.membership.NodeState;
 import dev.kelvin.runtime.LocalMember;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.task.PeriodicTask;
+import dev.kelvin.transport.ClientConnections;
 import dev.kelvin.transport.GrpcConnection;
 import io.grpc.Metadata;
 import java.time.Duration;
@@ -27,6 +29,8 @@ public final class OpenStreams {
    * memory.
    */
   private static final long STUCK_MILLIS = 20_000;
+
+  private static final long DISMISS_MILLIS = 200;
 
   private static final Metadata.Key<String> CLIENT_VERSION =
       Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER);
@@ -64,6 +68,14 @@ public final class OpenStreams {
     this.node = node;
     PeriodicTask.start(timer, electionTimeout.toMillis(), "The watch over leadership", this::look);
     PeriodicTask.start(timer, STUCK_MILLIS, "The check for slow readers", this::endStuck);
+    PeriodicTask.start(timer, DISMISS_MILLIS, "The dismissal of clients", this::dismissIfRemoved);
+  }
+
+  /** Behind a load balancer, a client would otherwise stay here until its leases have expired. */
+  private void dismissIfRemoved() {
+    if (node.state() == NodeState.REMOVED) {
+      ClientConnections.PROCESS.ofGrpc().forEach(GrpcConnection::dismiss);
+    }
   }
 
   public void add(Stream stream, boolean needsLeader) {

@@ -84,6 +84,7 @@ final class ConnectionOwner extends Http2FrameListenerDecorator {
     // Without a token, a further call names nobody whom the first has not named.
     if (!called || Callers.withToken(headers) != null) {
       called = true;
+      GrpcConnection.of(channel).ifPresent(GrpcConnection::called);
       ClientConnection.identify(channel, () -> owners.apply(Callers.of(headers, channel)));
     }
     super.onHeadersRead(context, id, headers, dependency, weight, exclusive, padding, end);
