@@ -78,7 +78,7 @@ func watch(name string, responses clientv3.WatchChan) {
 }
 
 func read(name string, client *clientv3.Client) {
-	for range time.Tick(5 * time.Second) {
+	for range time.Tick(20 * time.Second) {
 		if _, err := client.Get(context.Background(), "tick"); err != nil {
 			fmt.Println(name, "cannot read:", err)
 		}

@@ -71,7 +71,7 @@ class ApplicationsIT {
                 var _ = kv.put(bytes("tick"), bytes("more"));
               },
               0,
-              1,
+              5,
               TimeUnit.SECONDS);
       start(crowd, program, kv);
       var holders = holders(kv);
@@ -108,10 +108,10 @@ class ApplicationsIT {
             "get node %s -o jsonpath='{.status.addresses[?(@.type==\"InternalIP\")].address}'"
                 .formatted(ThreeNodes.SERVER));
     cluster.applyWithDefaults(
-        "{replicas: 3, storage: {size: 1Gi, storageClassName: %s}, pod: {}, tls: {extraNames: [%s]}, auth: {}, node: {autoCompactionRetention: 1m}, services: {client: {type: NodePort}}}"
+        "{replicas: 3, storage: {size: 1Gi, storageClassName: %s}, pod: {}, resources: {requests: {cpu: 250m}}, tls: {extraNames: [%s]}, auth: {}, node: {autoCompactionRetention: 1m}, services: {client: {type: NodePort}}}"
             .formatted(ThreeNodes.STORAGE_CLASS, host));
     cluster.awaitSettled(3);
-    for (var file : List.of("ca.crt", "tls.crt", "tls.key")) {
+    for (var file : List.of("ca.crt", "tls.crt", "tls.key", "password")) {
       Files.writeString(dir.resolve(file), secret("demo-app", file));
     }
     return URI.create(

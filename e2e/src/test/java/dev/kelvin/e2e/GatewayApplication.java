@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,6 +28,7 @@ final class GatewayApplication {
   private final Crowd crowd;
   private final String name;
   private final HttpClient http;
+  private volatile String token = "";
 
   private interface Step {
     void take() throws IOException, InterruptedException;
@@ -35,12 +37,10 @@ final class GatewayApplication {
   private GatewayApplication(Crowd crowd, String name) throws IOException {
     this.crowd = crowd;
     this.name = name;
-    var secret = crowd.secret;
     var tls =
         SslContextBuilder.forClient()
             .sslProvider(SslProvider.JDK)
-            .trustManager(secret.resolve("ca.crt").toFile())
-            .keyManager(secret.resolve("tls.crt").toFile(), secret.resolve("tls.key").toFile())
+            .trustManager(crowd.secret.resolve("ca.crt").toFile())
             .build();
     http =
         HttpClient.newBuilder()
@@ -52,6 +52,7 @@ final class GatewayApplication {
 
   static void start(Crowd crowd, int number) throws IOException, InterruptedException {
     var application = new GatewayApplication(crowd, "gateway-" + number);
+    application.logIn();
     application.watch("tick", "");
     application.watch("quiet/", "quiet0");
     var lease = application.lease();
@@ -67,8 +68,16 @@ final class GatewayApplication {
     return text.getBytes(UTF_8);
   }
 
+  private void logIn() throws IOException, InterruptedException {
+    token = "";
+    var user =
+        Map.of("name", "app", "password", Files.readString(crowd.secret.resolve("password")));
+    token = call("auth/authenticate", user).path("token").asText();
+  }
+
   private HttpRequest.Builder request(String method, Map<String, ?> body) throws IOException {
     return HttpRequest.newBuilder(crowd.endpoint.resolve("/v3/" + method))
+        .header("Authorization", token)
         .POST(HttpRequest.BodyPublishers.ofByteArray(JSON.writeValueAsBytes(body)));
   }
 
@@ -102,10 +111,16 @@ final class GatewayApplication {
     crowd.closeLater(thread::interrupt);
   }
 
-  private static void attempt(Step step) throws InterruptedException {
+  private void attempt(Step step) throws InterruptedException {
     try {
+      if (token.isEmpty()) {
+        logIn();
+      }
       step.take();
     } catch (IOException | UncheckedIOException e) {
+      if (String.valueOf(e.getMessage()).contains("auth token")) {
+        token = "";
+      }
       Thread.sleep(PAUSE);
     }
   }
@@ -142,9 +157,11 @@ final class GatewayApplication {
           try (var lines = http.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
             for (var line : (Iterable<String>) lines::iterator) {
               var result = JSON.readTree(line).path("result");
-              if (result.path("canceled").asBoolean()) {
+              if (result.has("compact_revision")) {
                 crowd.note(name + " cannot resume a watch: " + line);
-                break;
+              }
+              if (result.isMissingNode() || result.path("canceled").asBoolean()) {
+                throw new IOException(line);
               }
               for (var kv : result.path("events").findValues("kv")) {
                 next.set(kv.path("mod_revision").asLong() + 1);

@@ -132,9 +132,13 @@ public final class GrpcConnection implements Spreading.Connection {
     called = true;
   }
 
+  boolean isUsed() {
+    return called && !moved;
+  }
+
   /** Asks a client that has made calls to connect again, because this member serves no more. */
   public void dismiss() {
-    if (called && !moved) {
+    if (isUsed()) {
       move();
     }
   }

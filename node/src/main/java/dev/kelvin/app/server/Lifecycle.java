@@ -3,6 +3,8 @@ package dev.kelvin.app.server;
 import dev.kelvin.api.cache.TcpServers;
 import dev.kelvin.api.etcd.EtcdServer;
 import dev.kelvin.login.Caller;
+import dev.kelvin.transport.ClientConnections;
+import dev.kelvin.transport.GradualLeave;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
@@ -60,6 +62,10 @@ public class Lifecycle {
   void stopping(@Observes ShutdownEvent event, EtcdServer etcd, TcpServers tcp, Launch launch) {
     launch.running().handOver();
     LOG.info("Stopping: letting requests end");
+    boolean hasOthers = launch.running().node().cluster().members().size() > 1;
+    if (hasOthers && launch.options().clients().spreadConnections()) {
+      GradualLeave.run(ClientConnections.PROCESS);
+    }
     tcp.drain();
     etcd.drain();
   }
