@@ -298,7 +298,9 @@ public final class FakeStore implements Reader {
 
   @Override
   public CompactedChanges compactedChanges(CompactedChanges soFar, long maxBytes) {
-    throw new UnsupportedOperationException();
+    long before = compactRevision();
+    return new CompactedChanges(
+        soFar.keys(), before, before - 1, 0, List.of(), List.of(), RevisionSkips.NONE, null);
   }
 
   @Override
