@@ -14,6 +14,7 @@ import dev.kelvin.proto.care.AddRequest;
 import dev.kelvin.proto.care.BootstrapRequest;
 import dev.kelvin.proto.care.CareGrpc;
 import dev.kelvin.proto.care.DemoteRequest;
+import dev.kelvin.proto.care.DrainRequest;
 import dev.kelvin.proto.care.JoinRequest;
 import dev.kelvin.proto.care.LeaveRequest;
 import dev.kelvin.proto.care.LogLevelRequest;
@@ -84,6 +85,8 @@ public final class AdminService extends CareGrpc.CareImplBase {
     void demote(DemoteRequest request);
 
     void leave();
+
+    void drain(long member);
 
     void setAside(long member);
 
@@ -229,6 +232,11 @@ public final class AdminService extends CareGrpc.CareImplBase {
   @Override
   public void leave(LeaveRequest request, StreamObserver<StatusResponse> answer) {
     live(answer, life::leave);
+  }
+
+  @Override
+  public void drain(DrainRequest request, StreamObserver<StatusResponse> answer) {
+    live(answer, () -> life.drain(request.getMemberId()));
   }
 
   @Override

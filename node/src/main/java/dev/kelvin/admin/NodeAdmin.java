@@ -29,6 +29,7 @@ import dev.kelvin.store.model.MemberChange;
 import dev.kelvin.store.model.Standbys;
 import dev.kelvin.store.snapshot.Restoration;
 import dev.kelvin.store.snapshot.RevisionBump;
+import dev.kelvin.transport.ClientDrain;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -244,16 +245,26 @@ public final class NodeAdmin implements AdminService.Life {
   }
 
   @Override
+  public void drain(long member) {
+    refuseUnlessSelf(member);
+    ClientDrain.PROCESS.begin();
+  }
+
+  private void refuseUnlessSelf(long member) {
+    long self = node.identity().memberId();
+    if (self != member) {
+      throw refused(
+          ApiError.failedPrecondition("this is member %016x, not %016x".formatted(self, member)));
+    }
+  }
+
+  @Override
   public void setAside(long member) {
     var identity = node.identity();
     if (!identity.isMember()) {
       return;
     }
-    if (identity.memberId() != member) {
-      throw refused(
-          ApiError.failedPrecondition(
-              "this is member %016x, not %016x".formatted(identity.memberId(), member)));
-    }
+    refuseUnlessSelf(member);
     if (node.state() != NodeState.REMOVED && node.state() != NodeState.DAMAGED) {
       throw refused(
           ApiError.failedPrecondition(

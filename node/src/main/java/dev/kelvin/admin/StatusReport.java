@@ -17,6 +17,7 @@ import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Standbys;
 import dev.kelvin.store.snapshot.RevisionBump;
 import dev.kelvin.trace.ClientCounts;
+import dev.kelvin.transport.ClientDrain;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -93,6 +94,7 @@ public final class StatusReport {
             .setCertificates(config.peerTls().digest())
             .setMaxRecoveryBump(RevisionBump.MAX)
             .setDamage(node.damage())
+            .setDrain(ClientDrain.PROCESS.state())
             .setDiskReserveBytes(config.storage().reserve().baseBytes())
             .setJoinRefusal(node.joinRefusal())
             .setRestoreRefusal(

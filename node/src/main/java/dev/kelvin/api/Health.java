@@ -7,6 +7,7 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.store.model.Alarm;
+import dev.kelvin.transport.ClientDrain;
 import java.util.List;
 
 /**
@@ -69,9 +70,7 @@ public final class Health {
         serializableRead(node),
         Check.of(LINEARIZABLE_READ, readAgo(node).isEmpty(), readAgo(node)),
         Check.of("non_learner", state != NodeState.LEARNER, "not supported for learner"),
-        node.isForming()
-            ? Check.of("voter", false, ApiError.FORMING.text())
-            : Check.of("voter", state == NodeState.VOTER, "node is " + state),
+        voter(node),
         caughtUp(node),
         leader(node));
   }
@@ -107,6 +106,16 @@ public final class Health {
       return "no linearizable read since the start";
     }
     return ago < SILENCE_MILLIS ? "" : "no linearizable read for " + ago + " ms";
+  }
+
+  private static Check voter(Node node) {
+    var state = node.state();
+    if (node.isForming()) {
+      return Check.of("voter", false, ApiError.FORMING.text());
+    }
+    return state == NodeState.VOTER
+        ? Check.of("voter", !ClientDrain.PROCESS.isOn(), "it sends its clients away")
+        : Check.of("voter", false, "node is " + state);
   }
 
   private static Check caughtUp(Node node) {

@@ -54,7 +54,7 @@ final class ConnectionSpreader {
         present.stream().mapToLong(MemberReports.Presence::sinceMillis).max().orElse(0);
     if (!voters.contains(self)
         || present.size() < voters.size()
-        || present.stream().anyMatch(member -> member.connections().getStopping())
+        || present.stream().anyMatch(member -> member.connections().getDraining())
         || status.get().leader() == 0
         || reports.nowMillis() - sinceMillis < REST_MILLIS) {
       return;

@@ -6,6 +6,7 @@ import dev.kelvin.proto.care.ActivityRequest;
 import dev.kelvin.proto.care.AddRequest;
 import dev.kelvin.proto.care.BootstrapRequest;
 import dev.kelvin.proto.care.DemoteRequest;
+import dev.kelvin.proto.care.DrainRequest;
 import dev.kelvin.proto.care.JoinRequest;
 import dev.kelvin.proto.care.LeaveRequest;
 import dev.kelvin.proto.care.PromoteRequest;
@@ -105,6 +106,7 @@ public final class Administration {
           case UpdateRequest update -> member(update.getMemberId());
           case PromoteRequest promote -> member(promote.getMemberId());
           case JoinRequest join -> urls(join.getMembersList());
+          case DrainRequest drain -> member(drain.getMemberId());
           case SetAsideRequest aside -> member(aside.getMemberId());
           case RecoverRequest recover -> member(recover.getMemberId());
           case ResetRootRequest _ -> Map.of("user", "root");

@@ -93,6 +93,16 @@ public final class ClientConnection extends ChannelDuplexHandler {
     return Optional.ofNullable(channel.attr(KEY).get());
   }
 
+  /** A connection of HTTP without a stream is closed after its next answer instead. */
+  boolean isDismissible() {
+    return grpc().map(GrpcConnection::isUsed).orElseGet(this::isStreaming);
+  }
+
+  /** Makes the client connect again. Any thread. */
+  void dismiss() {
+    grpc().ifPresentOrElse(GrpcConnection::dismiss, this::cutOff);
+  }
+
   boolean isStreaming() {
     synchronized (all) {
       return streams > 0;

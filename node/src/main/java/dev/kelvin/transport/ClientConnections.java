@@ -78,7 +78,6 @@ public final class ClientConnections {
   private final SequencedSet<ClientConnection> draining = new LinkedHashSet<>();
 
   private long drainingDescriptors;
-  private boolean stopping;
 
   /** Those of other evicted connections that their event loops have not closed yet. */
   private long closingDescriptors;
@@ -305,25 +304,20 @@ public final class ClientConnections {
     return streaming.sizeOf(owner) + others.sizeOf(owner);
   }
 
-  /** Notes that the ports close, so that other members do not take this one for idle. */
-  public synchronized void stopping() {
-    stopping = true;
-  }
-
   public synchronized ConnectionCounts counts() {
     return ConnectionCounts.newBuilder()
         .setAll(size())
         .setStreaming(streaming.size())
-        .setStopping(stopping)
+        .setDraining(ClientDrain.PROCESS.isOn())
         .build();
   }
 
+  synchronized List<ClientConnection> all() {
+    return Stream.concat(streaming.all(), others.all()).toList();
+  }
+
   public List<GrpcConnection> ofGrpc() {
-    List<ClientConnection> all;
-    synchronized (this) {
-      all = Stream.concat(streaming.all(), others.all()).toList();
-    }
-    return all.stream().flatMap(connection -> connection.grpc().stream()).toList();
+    return all().stream().flatMap(connection -> connection.grpc().stream()).toList();
   }
 
   public synchronized int size() {

@@ -251,7 +251,6 @@ public final class EtcdServer implements AutoCloseable {
     if (servers.isEmpty()) {
       return;
     }
-    ClientConnections.PROCESS.stopping();
     servers.forEach(Server::shutdown);
     inner.stop();
     context.lockWaiters.stop();

@@ -2,6 +2,7 @@ package dev.kelvin.api.rest;
 
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.runtime.Node;
+import dev.kelvin.transport.ClientDrain;
 import io.quarkus.vertx.http.runtime.filters.Filters;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpVersion;
@@ -11,7 +12,10 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import org.jspecify.annotations.NullMarked;
 
-/** Keeps no connection of HTTP/1.1 to a removed member, so that its client reaches another one. */
+/**
+ * Keeps no connection of HTTP/1.1 to a draining or removed member, so that its client reaches
+ * another one.
+ */
 @NullMarked
 @Singleton
 public class DismissalFilter {
@@ -26,11 +30,12 @@ public class DismissalFilter {
   }
 
   void filter(@Observes Filters filters) {
-    filters.register(this::dismissIfRemoved, PRIORITY);
+    filters.register(this::dismiss, PRIORITY);
   }
 
-  private void dismissIfRemoved(RoutingContext context) {
-    if (node.state() == NodeState.REMOVED && context.request().version() == HttpVersion.HTTP_1_1) {
+  private void dismiss(RoutingContext context) {
+    boolean leaves = node.state() == NodeState.REMOVED || ClientDrain.PROCESS.isOn();
+    if (leaves && context.request().version() == HttpVersion.HTTP_1_1) {
       context.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
     }
     context.next();

@@ -3,8 +3,7 @@ package dev.kelvin.app.server;
 import dev.kelvin.api.cache.TcpServers;
 import dev.kelvin.api.etcd.EtcdServer;
 import dev.kelvin.login.Caller;
-import dev.kelvin.transport.ClientConnections;
-import dev.kelvin.transport.GradualLeave;
+import dev.kelvin.transport.ClientDrain;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
@@ -63,9 +62,7 @@ public class Lifecycle {
     launch.running().handOver();
     LOG.info("Stopping: letting requests end");
     boolean hasOthers = launch.running().node().cluster().members().size() > 1;
-    if (hasOthers && launch.options().clients().spreadConnections()) {
-      GradualLeave.run(ClientConnections.PROCESS);
-    }
+    ClientDrain.PROCESS.stop(hasOthers && launch.options().clients().spreadConnections());
     tcp.drain();
     etcd.drain();
   }

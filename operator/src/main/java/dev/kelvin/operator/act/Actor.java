@@ -136,6 +136,7 @@ public final class Actor {
           admin.remove(voter(seen, facts, id, member), id, member);
       case Step.Transfer(long id, long to, _, _) ->
           admin.transfer(voter(seen, facts, id, 0), id, to);
+      case Step.Drain(int ordinal, long member) -> admin.drain(node(seen, ordinal), member);
       case Step.SetAside(int ordinal, long member) -> admin.setAside(node(seen, ordinal), member);
       case Step.Recover(var r) ->
           admin.recover(node(seen, r.survivor()), r.member(), r.from(), r.to(), bump(cluster));

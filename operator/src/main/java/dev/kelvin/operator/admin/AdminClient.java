@@ -7,6 +7,7 @@ import dev.kelvin.proto.care.BootstrapRequest;
 import dev.kelvin.proto.care.CareGrpc;
 import dev.kelvin.proto.care.CareGrpc.CareBlockingStub;
 import dev.kelvin.proto.care.DemoteRequest;
+import dev.kelvin.proto.care.DrainRequest;
 import dev.kelvin.proto.care.JoinRequest;
 import dev.kelvin.proto.care.PromoteRequest;
 import dev.kelvin.proto.care.RecoverRequest;
@@ -238,6 +239,11 @@ public final class AdminClient implements AutoCloseable {
           return stub.switchFormat(
               SwitchFormatRequest.newBuilder().setClusterFormat(clusterFormat).build());
         });
+  }
+
+  /** Makes a member send its clients away. */
+  public void drain(AdminAddress node, long member) throws AdminException {
+    call(node, stub -> stub.drain(DrainRequest.newBuilder().setMemberId(member).build()));
   }
 
   /** Makes a node rename the data of its removed member, so that it can join as a new member. */

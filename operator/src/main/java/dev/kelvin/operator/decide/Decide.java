@@ -55,7 +55,7 @@ import java.util.Optional;
  * </ol>
  *
  * {@link Rollout} and {@link Moves} have steps only while theirs is the operation in progress.
- * There is at most one ({@link Operations}).
+ * There is at most one ({@link Operations}). {@link Draining} comes before each removal.
  */
 public final class Decide {
   private static final List<Concern> ORDER =
@@ -136,6 +136,7 @@ public final class Decide {
   private static Step next(View view) {
     return ORDER.stream()
         .flatMap(c -> c.next(view).stream())
+        .map(s -> Draining.before(view, s))
         .filter(s -> !view.waitsAsRefused(s))
         .findFirst()
         .orElseGet(() -> done(view));

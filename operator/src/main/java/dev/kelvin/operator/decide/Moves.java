@@ -2,8 +2,8 @@ package dev.kelvin.operator.decide;
 
 import dev.kelvin.operator.facts.Claim;
 import dev.kelvin.operator.facts.Member;
+import dev.kelvin.operator.facts.NodeStatus;
 import dev.kelvin.operator.facts.Operation;
-import dev.kelvin.operator.facts.Pod;
 import dev.kelvin.operator.facts.Task;
 import dev.kelvin.operator.facts.TaskRun;
 import java.time.temporal.ChronoUnit;
@@ -76,7 +76,8 @@ final class Moves implements Concern {
   private static boolean isWell(View view, Member voter) {
     return view.healthy(voter)
         && !view.losesVolume(voter.ordinal())
-        && view.podOf(voter).stream().allMatch(Pod::ready);
+        && view.podOf(voter).stream()
+            .allMatch(pod -> pod.ready() || pod.node().filter(NodeStatus::drains).isPresent());
   }
 
   private static Optional<Step> remove(View view, Member member) {

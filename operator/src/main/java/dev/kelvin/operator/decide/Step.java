@@ -160,6 +160,9 @@ public sealed interface Step {
    */
   record Promote(long cluster, long member) implements Step {}
 
+  /** Makes a member send its clients to the others. */
+  record Drain(int ordinal, long member) implements Step {}
+
   /** Removes a member from the cluster. */
   record Remove(long cluster, long member, int ordinal, String why) implements Step {}
 

@@ -52,7 +52,8 @@ public record NodeStatus(
     Disk disk,
     int clusterFormat,
     Migration.Progress migration,
-    Standby standby)
+    Standby standby,
+    Drain drain)
     implements Answer {
   /**
    * An alarm. It is active until somebody disarms it.
@@ -79,6 +80,15 @@ public record NodeStatus(
     public static final Disk UNKNOWN = new Disk(0, 0, 0, false, 0);
   }
 
+  /** Whether the node sends its clients away. Its pod is not ready meanwhile. */
+  public enum Drain {
+    /** Before 0.6.0. */
+    IMPOSSIBLE,
+    NONE,
+    BEGUN,
+    DONE
+  }
+
   /** The states in {@code care.proto}. */
   public enum State {
     WAITING,
@@ -102,6 +112,10 @@ public record NodeStatus(
   /** Whether the node has an empty disk, without data of any cluster. */
   public boolean blank() {
     return state == State.WAITING || state == State.RESTORING || state == State.JOINING;
+  }
+
+  public boolean drains() {
+    return state == State.VOTER && (drain == Drain.BEGUN || drain == Drain.DONE);
   }
 
   /** Whether this node says that it leads. */

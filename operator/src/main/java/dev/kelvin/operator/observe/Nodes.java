@@ -62,7 +62,13 @@ public final class Nodes {
         disk(status),
         Math.max(1, status.getClusterFormat()),
         migration(status),
-        standby(status));
+        standby(status),
+        switch (status.getDrain()) {
+          case CANNOT_DRAIN, UNRECOGNIZED -> NodeStatus.Drain.IMPOSSIBLE;
+          case SERVING -> NodeStatus.Drain.NONE;
+          case DRAINING -> NodeStatus.Drain.BEGUN;
+          case DRAINED -> NodeStatus.Drain.DONE;
+        });
   }
 
   /** A node that was short of space takes writes again with an eighth more than its reserve. */

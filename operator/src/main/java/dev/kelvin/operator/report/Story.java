@@ -77,6 +77,9 @@ public record Story(String reason, String message, boolean warning) {
                   Records.hex(member),
                   wanted.pod(ordinal),
                   why);
+          case Step.Drain(int ordinal, _) ->
+              normal(
+                  "Draining", "sends the clients of %s to the other members", wanted.pod(ordinal));
           case Step.Transfer(_, _, int ordinal, var why) ->
               normal("LeaderMoved", "moves leadership to %s: %s", wanted.pod(ordinal), why);
           case Step.SetAside(int ordinal, long member) ->

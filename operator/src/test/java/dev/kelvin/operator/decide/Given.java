@@ -62,6 +62,7 @@ final class Given {
     String refusal = "";
     boolean shortOfSpace;
     boolean fillsUp;
+    NodeStatus.Drain drain = NodeStatus.Drain.IMPOSSIBLE;
     NodeStatus.Disk disk = NodeStatus.Disk.UNKNOWN;
 
     private APod(int ordinal) {
@@ -397,7 +398,8 @@ final class Given {
         p.disk,
         clusterFormat,
         new Migration.Progress(phase, 0),
-        standby);
+        standby,
+        p.drain);
   }
 
   /** The step that creates or updates a StatefulSet without snapshot and TLS. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.operator.decide.Step.ClaimId;
 import dev.kelvin.operator.facts.Claim.Origin;
+import dev.kelvin.operator.facts.NodeStatus;
 import dev.kelvin.operator.facts.NodeStatus.Disk;
 import dev.kelvin.operator.facts.NodeStatus.State;
 import dev.kelvin.operator.facts.Operation.Kind;
@@ -74,6 +75,24 @@ class MovesTest {
     given.wantedClass = "fast";
     assertEquals(new Step.RenewStatefulSet(), given.step());
     assertFalse(given.condition(Condition.Type.READY).holds());
+  }
+
+  @Test
+  void aMemberSendsItsClientsAwayBeforeItIsRemovedAndOnlyOneAtATime() {
+    var given = tried(3);
+    given.pods.values().forEach(pod -> pod.drain = NodeStatus.Drain.NONE);
+    assertEquals(new Step.Drain(2, 102), given.step());
+
+    given.pod(2).drain = NodeStatus.Drain.BEGUN;
+    given.pod(2).ready = false;
+    assertEquals("Draining", given.waits());
+    assertFalse(given.condition(Condition.Type.DEGRADED).holds());
+
+    given.pod(2).drain = NodeStatus.Drain.DONE;
+    assertEquals(removal(2), given.step());
+
+    given.leader = 2;
+    assertEquals("Draining", given.waits());
   }
 
   @Test

@@ -276,7 +276,8 @@ class BrokenDecisionsTest {
                 NodeStatus.Disk.UNKNOWN,
                 1,
                 Migration.Progress.NONE,
-                Standby.NONE)
+                Standby.NONE,
+                n.drain())
             : p.answer();
     return new Pod(
         p.ordinal(),

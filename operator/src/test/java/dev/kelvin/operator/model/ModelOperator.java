@@ -412,7 +412,8 @@ final class ModelOperator {
         NodeStatus.Disk.UNKNOWN,
         1,
         Migration.Progress.NONE,
-        Standby.NONE);
+        Standby.NONE,
+        pod.drain());
   }
 
   private NodeStatus status(ModelPod pod) {
@@ -451,7 +452,8 @@ final class ModelOperator {
         NodeStatus.Disk.UNKNOWN,
         1,
         Migration.Progress.NONE,
-        Standby.NONE);
+        Standby.NONE,
+        pod.drain());
   }
 
   private static List<Member> members(ModelPod pod, Config config) {
@@ -530,6 +532,7 @@ final class ModelOperator {
         case Step.Promote(long cluster, long member) -> raft.promote(cluster, member);
         case Step.Remove(long cluster, long member, _, _) -> raft.remove(cluster, member);
         case Step.Transfer(long cluster, long to, _, _) -> raft.transfer(cluster, to);
+        case Step.Drain(int ordinal, long member) -> node(ordinal).beginDrain(member);
         case Step.SetAside(int ordinal, long member) -> raft.setAside(node(ordinal), member);
         case Step.DeletePod(int ordinal, var uid, var read, _) -> {
           var pod = kube.pods.get(ordinal);

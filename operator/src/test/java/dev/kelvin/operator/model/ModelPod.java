@@ -1,5 +1,6 @@
 package dev.kelvin.operator.model;
 
+import dev.kelvin.operator.facts.NodeStatus;
 import dev.kelvin.operator.facts.Tls.Mode;
 import java.time.Instant;
 import java.util.Optional;
@@ -8,6 +9,9 @@ import java.util.TreeSet;
 
 /** A pod and the node in it. */
 final class ModelPod {
+  private static final int DRAIN_STEPS = 3;
+  private static final int LAPSE_STEPS = 15;
+
   final int ordinal;
   final String uid;
   final String revision;
@@ -55,6 +59,9 @@ final class ModelPod {
   /** Steps since a leader was heard of. */
   int silence;
 
+  /** Steps until it is ready again after a drain. */
+  int drainingFor;
+
   /** Members a leader heard of in its last round. */
   final Set<Long> heard = new TreeSet<>();
 
@@ -80,7 +87,21 @@ final class ModelPod {
     return alive() && leader == disk.member;
   }
 
+  void beginDrain(long member) {
+    if (disk.member == member && drainingFor == 0) {
+      drainingFor = DRAIN_STEPS + LAPSE_STEPS;
+    }
+  }
+
+  NodeStatus.Drain drain() {
+    if (drainingFor == 0) {
+      return NodeStatus.Drain.NONE;
+    }
+    return drainingFor > LAPSE_STEPS ? NodeStatus.Drain.BEGUN : NodeStatus.Drain.DONE;
+  }
+
   void stop() {
+    drainingFor = 0;
     running = false;
     joining = false;
     restoring = 0;
@@ -93,6 +114,7 @@ final class ModelPod {
   boolean ready() {
     var config = disk.config();
     return alive()
+        && drainingFor == 0
         && leader != 0
         && config != null
         && config.voters().stream().anyMatch(v -> v.id() == disk.member);

@@ -82,6 +82,7 @@ final class ModelRaft {
   void tick() {
     for (var pod : kube.pods.values()) {
       pod.silence++;
+      pod.drainingFor = Math.max(0, pod.drainingFor - 1);
       if (pod.restoring > 0 && --pod.restoring == 0) {
         found(pod, pod.restoringTo);
       }
