@@ -16,14 +16,44 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries lease queries on the stream of Raft's messages, where they cost a fraction of a call.
  * That stream can be full of entries, and can drop a message. So queries that it does not answer
- * soon take a call on a connection of their own. Used only on the executor of the lessor.
+ * soon also take a call on a connection of their own, and the first answer counts. Used only on the
+ * executor of the lessor.
  */
 @NullMarked
 public final class LeaseLink implements LeaseForwarder.Others {
   static final long PATIENCE_MILLIS = 250;
 
-  private record Sent(
-      long leader, List<LeaseQuery> asked, Lessor.Answer answer, long deadlineMillis) {}
+  /** A busy leader answers late on the stream, and can fail each call at its TLS handshake. */
+  static final long MIN_WAIT_MILLIS = 1000;
+
+  /** Queries on the stream. It also takes the result of their call. */
+  private final class Sent implements Lessor.Answer {
+    final long leader;
+    final List<LeaseQuery> asked;
+    final Lessor.Answer answer;
+    final long sentMillis = clockMillis.getAsLong();
+    boolean called;
+    boolean callFailed;
+
+    Sent(long leader, List<LeaseQuery> asked, Lessor.Answer answer) {
+      this.leader = leader;
+      this.asked = asked;
+      this.answer = answer;
+    }
+
+    @Override
+    public void done(List<LeaseQuery.Times> times) {
+      if (this.equals(sent)) {
+        sent = null;
+        answer.done(times);
+      }
+    }
+
+    @Override
+    public void unknown() {
+      callFailed = true;
+    }
+  }
 
   private final long self;
   private final Transport transport;
@@ -65,16 +95,23 @@ public final class LeaseLink implements LeaseForwarder.Others {
       leases[i] = asked.get(i).lease();
       renewals.set(i, asked.get(i).renew());
     }
-    sent = new Sent(leader, asked, answer, clockMillis.getAsLong() + PATIENCE_MILLIS);
+    sent = new Sent(leader, asked, answer);
     transport.send(new LeaseRequest(self, leader, ++context, leases, renewals));
   }
 
   @Override
   public void step() {
     var late = sent;
-    if (late != null && clockMillis.getAsLong() >= late.deadlineMillis) {
+    if (late == null) {
+      return;
+    }
+    long waitedMillis = clockMillis.getAsLong() - late.sentMillis;
+    if (!late.called && waitedMillis >= PATIENCE_MILLIS) {
+      late.called = true;
+      calls.ask(late.leader, late.asked, late);
+    } else if (late.callFailed && waitedMillis >= MIN_WAIT_MILLIS) {
       sent = null;
-      calls.ask(late.leader, late.asked, late.answer);
+      late.answer.unknown();
     }
   }
 

@@ -145,14 +145,16 @@ public final class ClientConnections {
   boolean beginStream(ClientConnection connection) {
     var evicted = new ArrayList<Eviction>();
     boolean room;
+    boolean closing;
     synchronized (this) {
-      room = !connection.closing && (connection.streams > 0 || fitStreaming(connection, evicted));
+      closing = connection.closing;
+      room = !closing && (connection.streams > 0 || fitStreaming(connection, evicted));
       if (room) {
         change(connection, () -> connection.streams++);
       }
     }
     evicted.forEach(this::close);
-    if (!room) {
+    if (!room && !closing) {
       refusedStreams.increment();
       if (refusalWarning.due()) {
         LOG.warnf(

@@ -23,8 +23,8 @@ public final class ClientDrain {
   /** So many can leave at once when the process ends. */
   private static final int FEW_CONNECTIONS = 20;
 
-  /** Docker kills a process 10 s after SIGTERM. */
-  private static final Duration MAX_STOP_TIME = Duration.ofSeconds(6);
+  /** Kubernetes gives a pod 30 s by default. To be killed meanwhile is no worse than no drain. */
+  private static final Duration MAX_STOP_TIME = Duration.ofSeconds(20);
 
   /** The operator's probe fails twice in 4 s, and then the services drop the pod. */
   private static final Duration SERVICE_DELAY = Duration.ofSeconds(6);

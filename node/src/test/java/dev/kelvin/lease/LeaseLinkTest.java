@@ -25,6 +25,7 @@ class LeaseLinkTest implements Transport, Lessor.Answer {
       List.of(new LeaseQuery.Times(3, 9), new LeaseQuery.Times(5, 5));
 
   private final ArrayDeque<PeerMessage.OfLeases> wire = new ArrayDeque<>();
+  private final ArrayDeque<Lessor.Answer> calls = new ArrayDeque<>();
   private final List<Object> happened = new ArrayList<>();
   private int format = MessageCodec.MAX_VERSION;
   private long millis;
@@ -45,7 +46,10 @@ class LeaseLinkTest implements Transport, Lessor.Answer {
             answer.unknown();
           }
         },
-        (_, _, _) -> happened.add("call"),
+        (_, _, answer) -> {
+          happened.add("call");
+          calls.add(answer);
+        },
         () -> millis);
   }
 
@@ -69,15 +73,37 @@ class LeaseLinkTest implements Transport, Lessor.Answer {
   }
 
   @Test
-  void aLateAnswerGivesWayToOneCallAndFitsNoLaterQuery() {
+  void aLateAnswerCountsOnceThoughItsCallHasFailed() {
     follower.ask(LEADER, ASKED, this);
     leader.receive(wire.remove());
     var late = wire.remove();
-    pass(100);
+    pass(6);
+    calls.remove().unknown();
+    pass(6);
+
     follower.receive(late);
     follower.ask(LEADER, ASKED, this);
     follower.receive(late);
-    assertEquals(List.of("call"), happened);
+
+    assertEquals(List.of("call", TIMES), happened);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void withoutAnAnswerOnTheStreamOneCallDecides(boolean succeeds) {
+    follower.ask(LEADER, ASKED, this);
+    pass(100);
+
+    if (succeeds) {
+      calls.remove().done(TIMES);
+    } else {
+      calls.remove().unknown();
+    }
+    pass(1);
+    leader.receive(wire.remove());
+    follower.receive(wire.remove());
+
+    assertEquals(List.of("call", succeeds ? TIMES : "unknown"), happened);
   }
 
   @Test
