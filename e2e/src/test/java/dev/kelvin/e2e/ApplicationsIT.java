@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -214,6 +215,8 @@ class ApplicationsIT {
     SCENARIO.kubectl(
         "drain %s --ignore-daemonsets --delete-emptydir-data --timeout=5m".formatted(node));
     SCENARIO.kubectl("uncordon " + node);
+    // The status can still be that from before the eviction.
+    IntStream.range(0, 3).forEach(ordinal -> cluster.awaitReadyPod("demo-" + ordinal));
   }
 
   private void moveVolumes() {
