@@ -38,7 +38,15 @@ final class Moves implements Concern {
     if (needsTrial(view) && !hasPassedTrial(view)) {
       return trial(view);
     }
-    var unwell = view.voters().stream().filter(voter -> !isWell(view, voter)).findFirst();
+    // A member whose claim is being deleted goes first, because no other volume may go before it.
+    var doomed =
+        view.voters().stream()
+            .filter(voter -> view.losesVolume(voter.ordinal()) && view.voters().size() > 1)
+            .findFirst();
+    var unwell =
+        view.voters().stream()
+            .filter(voter -> !isWell(view, voter) && doomed.filter(voter::equals).isEmpty())
+            .findFirst();
     if (unwell.isPresent()) {
       return View.wait(
           "QuorumAtRisk",
@@ -47,10 +55,13 @@ final class Moves implements Concern {
     }
     return remove(
         view,
-        waiting.stream()
-            .max(
-                Comparator.comparing((Member m) -> !view.leads(m))
-                    .thenComparingInt(Member::ordinal))
+        doomed
+            .or(
+                () ->
+                    waiting.stream()
+                        .max(
+                            Comparator.comparing((Member m) -> !view.leads(m))
+                                .thenComparingInt(Member::ordinal)))
             .orElseThrow());
   }
 

@@ -178,8 +178,14 @@ class MovesTest {
     given = tried(5);
     given.pod(1).ready = false;
     assertEquals("QuorumAtRisk", given.waits());
-    given = tried(5);
+  }
+
+  @Test
+  void aMemberWhoseClaimIsBeingDeletedMovesFirstUnlessThereAreTwo() {
+    var given = tried(5);
     given.claim(1, claim -> claim.deleting = true);
+    assertEquals(1, assertInstanceOf(Step.Remove.class, given.step()).ordinal());
+    given.claim(2, claim -> claim.deleting = true);
     assertEquals("QuorumAtRisk", given.waits());
   }
 
