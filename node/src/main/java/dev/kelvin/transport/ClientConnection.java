@@ -66,6 +66,8 @@ public final class ClientConnection extends ChannelDuplexHandler {
   /** When bytes have last passed. */
   volatile long usedNanos = System.nanoTime();
 
+  private volatile boolean sentAway;
+
   /** When the client has last sent bytes. */
   volatile long readNanos = usedNanos;
 
@@ -93,14 +95,27 @@ public final class ClientConnection extends ChannelDuplexHandler {
     return Optional.ofNullable(channel.attr(KEY).get());
   }
 
-  /** A connection of HTTP without a stream is closed after its next answer instead. */
   boolean isDismissible() {
-    return grpc().map(GrpcConnection::isUsed).orElseGet(this::isStreaming);
+    return grpc().map(GrpcConnection::isUsed).orElse(true);
   }
 
-  /** Makes the client connect again. Any thread. */
-  void dismiss() {
-    grpc().ifPresentOrElse(GrpcConnection::dismiss, this::cutOff);
+  /** Asks the client to make its new calls on another connection. Any thread. */
+  void goAway() {
+    sentAway = true;
+    grpc().ifPresent(GrpcConnection::goAway);
+  }
+
+  /** Whether a drain has come to this connection. One of HTTP/1.1 learns that with an answer. */
+  public static boolean isSentAway(Channel channel) {
+    return of(channel).filter(connection -> connection.sentAway).isPresent();
+  }
+
+  /** Makes the client open its streams again. Any thread. */
+  void endStreams() {
+    grpc().ifPresent(GrpcConnection::endStreams);
+    if (grpc().isEmpty() && isStreaming()) {
+      cutOff();
+    }
   }
 
   boolean isStreaming() {

@@ -18,7 +18,10 @@ import org.jspecify.annotations.NullMarked;
 public final class ClientDrain {
   public static final ClientDrain PROCESS = new ClientDrain(ClientConnections.PROCESS);
 
-  private static final Duration MAX_PAUSE = Duration.ofMillis(50);
+  private static final Duration MAX_PAUSE = Duration.ofMillis(100);
+
+  /** For so long the streams of a client go on while it connects to another member. */
+  private static final Duration OVERLAP = Duration.ofSeconds(5);
 
   /** So many can leave at once when the process ends. */
   private static final int FEW_CONNECTIONS = 20;
@@ -83,10 +86,19 @@ public final class ClientDrain {
     // They come by owner, and one application should not move all at once.
     Collections.shuffle(used);
     int leaving = used.size() - spared;
+    if (leaving <= 0) {
+      return;
+    }
+    long pauseNanos = Math.min(MAX_PAUSE.toNanos(), maxTime.toNanos() / leaving);
+    int ahead = (int) (OVERLAP.toNanos() / pauseNanos);
     long beginNanos = System.nanoTime();
-    for (int i = 0; i < leaving; i++) {
-      used.get(i).dismiss();
-      long pauseNanos = Math.min(MAX_PAUSE.toNanos(), maxTime.toNanos() / leaving);
+    for (int i = 0; i < leaving + ahead; i++) {
+      if (i < leaving) {
+        used.get(i).goAway();
+      }
+      if (i >= ahead) {
+        used.get(i - ahead).endStreams();
+      }
       Uninterruptibles.sleepUninterruptibly(
           Duration.ofNanos(beginNanos + (i + 1) * pauseNanos - System.nanoTime()));
     }

@@ -144,13 +144,21 @@ public final class GrpcConnection implements Spreading.Connection {
   }
 
   private void move() {
+    goAway();
+    endStreams();
+  }
+
+  /** Asks the client to make its new calls on another connection. Its streams go on here. */
+  void goAway() {
     moved = true;
-    var open = List.copyOf(streams);
+    // grpc-java sends GOAWAY, and closes when the last call has ended.
     onEventLoop(
         () -> {
-          // grpc-java sends GOAWAY, and closes when the last call has ended.
           var _ = channel.close();
-          open.forEach(Stream::endForMove);
         });
+  }
+
+  void endStreams() {
+    onEventLoop(() -> List.copyOf(streams).forEach(Stream::endForMove));
   }
 }

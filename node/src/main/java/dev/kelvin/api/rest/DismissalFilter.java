@@ -1,8 +1,11 @@
 package dev.kelvin.api.rest;
 
 import dev.kelvin.membership.NodeState;
+import dev.kelvin.proto.care.DrainState;
 import dev.kelvin.runtime.Node;
+import dev.kelvin.transport.ClientConnection;
 import dev.kelvin.transport.ClientDrain;
+import dev.kelvin.transport.VertxInternals;
 import io.quarkus.vertx.http.runtime.filters.Filters;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpVersion;
@@ -13,8 +16,8 @@ import jakarta.inject.Singleton;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Keeps no connection of HTTP/1.1 to a draining or removed member, so that its client reaches
- * another one.
+ * Closes a connection of HTTP/1.1 with its answer if this member has sent it away, is drained or
+ * was removed. Its client then reaches another member.
  */
 @NullMarked
 @Singleton
@@ -34,7 +37,11 @@ public class DismissalFilter {
   }
 
   private void dismiss(RoutingContext context) {
-    boolean leaves = node.state() == NodeState.REMOVED || ClientDrain.PROCESS.isOn();
+    boolean leaves =
+        node.state() == NodeState.REMOVED
+            || ClientDrain.PROCESS.state() == DrainState.DRAINED
+            || ClientConnection.isSentAway(
+                VertxInternals.handlerContext(context.request()).channel());
     if (leaves && context.request().version() == HttpVersion.HTTP_1_1) {
       context.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
     }

@@ -120,7 +120,7 @@ final class Rollout implements Concern {
 
   /**
    * The pod whose voter becomes the leader. A new pod is preferred, so that leadership moves only
-   * once.
+   * once. The highest was replaced first, so its code is compiled when the leader's clients come.
    */
   private static Optional<Member> successor(View view) {
     return view.voters().stream()
@@ -128,7 +128,6 @@ final class Rollout implements Concern {
         .max(
             Comparator.comparing(
                     (Member v) -> view.podOf(v).filter(p -> !view.outdated(p)).isPresent())
-                .thenComparingLong(Member::match)
-                .thenComparing(Comparator.comparingInt(Member::ordinal).reversed()));
+                .thenComparingInt(Member::ordinal));
   }
 }

@@ -35,7 +35,7 @@ class RolloutTest {
     given.leader = 1;
     given.outdated(1);
     assertEquals(
-        new Step.Transfer(Given.CLUSTER, 100, 0, "demo-1 is to be made anew"), given.step());
+        new Step.Transfer(Given.CLUSTER, 102, 2, "demo-1 is to be made anew"), given.step());
     given.leader = 0;
     assertEquals(1, deleted(given));
   }
