@@ -81,6 +81,8 @@ class DrainIT {
 
       node.await("the first have left", LIMIT, () -> connected(channels) < CLIENTS);
       Kv.put(node, "still", "served");
+      assertEquals(200, node.httpStatus("/version"));
+      assertEquals(503, node.httpStatus("/readyz"));
       assertTrue(connected(channels) > 0);
       channels.forEach(ManagedChannel::shutdownNow);
     }

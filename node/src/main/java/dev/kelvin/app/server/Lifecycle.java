@@ -5,6 +5,7 @@ import dev.kelvin.api.etcd.EtcdServer;
 import dev.kelvin.login.Caller;
 import dev.kelvin.transport.ClientDrain;
 import io.quarkus.runtime.Quarkus;
+import io.quarkus.runtime.ShutdownDelayInitiatedEvent;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
 import io.quarkus.vertx.http.HttpServerStart;
@@ -54,15 +55,19 @@ public class Lifecycle {
     OldSpaceCollector.start();
   }
 
-  /**
-   * Transfers leadership and waits for open requests. Quarkus stops the gRPC server only after it
-   * has closed the beans, which these requests need.
-   */
-  void stopping(@Observes ShutdownEvent event, EtcdServer etcd, TcpServers tcp, Launch launch) {
+  /** Transfers leadership and sends the clients away. After this, Quarkus refuses all of HTTP. */
+  void leaving(@Observes ShutdownDelayInitiatedEvent event, Launch launch) {
     launch.running().handOver();
     LOG.info("Stopping: letting requests end");
     boolean hasOthers = launch.running().node().cluster().members().size() > 1;
     ClientDrain.PROCESS.stop(hasOthers && launch.options().clients().spreadConnections());
+  }
+
+  /**
+   * Waits for open requests. Quarkus stops the gRPC server only after it has closed the beans,
+   * which these requests need.
+   */
+  void stopping(@Observes ShutdownEvent event, EtcdServer etcd, TcpServers tcp) {
     tcp.drain();
     etcd.drain();
   }
