@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.NullMarked;
 
@@ -39,6 +40,7 @@ public final class ClientDrain {
 
   private final ClientConnections connections;
   private final AtomicReference<DrainState> state = new AtomicReference<>(DrainState.SERVING);
+  private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
   private volatile boolean stopping;
 
   private ClientDrain(ClientConnections connections) {
@@ -78,6 +80,12 @@ public final class ClientDrain {
     if (gradually) {
       dismiss(FEW_CONNECTIONS, MAX_STOP_TIME);
     }
+    stopped.complete(true);
+  }
+
+  /** Runs an action at the end of {@link #stop}, for the clients that are left. */
+  public void whenStopped(Runnable action) {
+    var _ = stopped.thenRun(action);
   }
 
   private void dismiss(int spared, Duration maxTime) {

@@ -12,6 +12,11 @@ import dev.kelvin.proto.etcdserverpb.KVGrpc;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -40,6 +45,15 @@ class DrainIT {
     return channels.stream()
         .filter(each -> each.getState(false) == ConnectivityState.READY)
         .count();
+  }
+
+  private static int gatewayStatus(NodeProcess node) throws IOException, InterruptedException {
+    var range =
+        HttpRequest.newBuilder(URI.create("http://%s/v3/kv/range".formatted(node.clientAddress())))
+            .POST(HttpRequest.BodyPublishers.ofString("{\"key\": \"YQ==\"}"));
+    try (var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      return http.send(range.build(), HttpResponse.BodyHandlers.discarding()).statusCode();
+    }
   }
 
   @Test
@@ -72,7 +86,7 @@ class DrainIT {
   }
 
   @Test
-  void aMemberThatStopsServesTheClientsThatItHasNotSentAwayYet() {
+  void aMemberThatStopsServesTheClientsThatItHasNotSentAwayYet() throws Exception {
     try (var cluster = LocalCluster.start(dir)) {
       var node = cluster.nodes.getLast();
       var channels = clients(node);
@@ -81,7 +95,7 @@ class DrainIT {
 
       node.await("the first have left", LIMIT, () -> connected(channels) < CLIENTS);
       Kv.put(node, "still", "served");
-      assertEquals(200, node.httpStatus("/version"));
+      assertEquals(200, gatewayStatus(node));
       assertEquals(503, node.httpStatus("/readyz"));
       assertTrue(connected(channels) > 0);
       channels.forEach(ManagedChannel::shutdownNow);

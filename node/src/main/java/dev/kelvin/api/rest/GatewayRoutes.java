@@ -8,6 +8,7 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.memory.Pools;
 import dev.kelvin.proto.etcdserverpb.LeaseGrpc;
 import dev.kelvin.transport.ClientConnection;
+import dev.kelvin.transport.ClientDrain;
 import dev.kelvin.transport.LocalCall;
 import dev.kelvin.transport.VertxInternals;
 import io.grpc.MethodDescriptor;
@@ -80,7 +81,7 @@ public class GatewayRoutes {
     router.route(PATH + "*").handler(this::answer);
     router.route(OLD_PATH + "*").handler(this::answer);
     // As for WatchRoutes: Quarkus waits for open requests before it fires its shutdown event.
-    Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "kelvin-gateway-stop"));
+    ClientDrain.PROCESS.whenStopped(this::stop);
   }
 
   private void stop() {
@@ -150,8 +151,8 @@ public class GatewayRoutes {
     context.addEndHandler(
         _ -> {
           endless.remove(call);
-          // While the node stops, callers keep their places in the queues for locks.
-          if (!stopping) {
+          // While the node drains or stops, callers keep their places in the queues for locks.
+          if (!ClientDrain.PROCESS.isOn()) {
             call.left();
           }
         });

@@ -14,6 +14,7 @@ import dev.kelvin.runtime.Node;
 import dev.kelvin.store.model.Effort;
 import dev.kelvin.store.model.RevisionSkips;
 import dev.kelvin.trace.Trace;
+import dev.kelvin.transport.ClientDrain;
 import dev.kelvin.watch.WatchRequest;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
@@ -64,7 +65,7 @@ public class WatchRoutes {
     router.route(PATH + "/*").handler(WatchRoutes::refuseMethod);
     // Quarkus waits for open requests to end before it fires its shutdown event, and event streams
     // do not end by themselves.
-    Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "kelvin-watch-stop"));
+    ClientDrain.PROCESS.whenStopped(this::stop);
   }
 
   private static void refuseMethod(RoutingContext context) {
