@@ -42,8 +42,8 @@ class ApplicationsIT {
   @Order(2)
   static final Scenario SCENARIO = new Scenario(NODES::kubernetes);
 
-  private static final int GO_CLIENTS = 200;
-  private static final int OTHER_CLIENTS = 50;
+  private static final int GO_CLIENTS = 240;
+  private static final int OTHER_CLIENTS = 30;
   private static final int CLIENTS = GO_CLIENTS + 2 * OTHER_CLIENTS;
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 

@@ -22,7 +22,10 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class GatewayApplication {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  /** Nearly all that a lease has left at a renewal. A handshake that is given up begins anew. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(6);
+
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   private final Crowd crowd;
@@ -52,7 +55,7 @@ final class GatewayApplication {
 
   static void start(Crowd crowd, int number) throws IOException, InterruptedException {
     var application = new GatewayApplication(crowd, "gateway-" + number);
-    application.logIn();
+    application.logIn("");
     application.watch("tick", "");
     application.watch("quiet/", "quiet0");
     var lease = application.lease();
@@ -68,16 +71,18 @@ final class GatewayApplication {
     return text.getBytes(UTF_8);
   }
 
-  private void logIn() throws IOException, InterruptedException {
-    token = "";
-    var user =
-        Map.of("name", "app", "password", Files.readString(crowd.secret.resolve("password")));
-    token = call("auth/authenticate", user).path("token").asText();
+  /** Replaces a token, unless another thread has done so. */
+  private synchronized void logIn(String expired) throws IOException, InterruptedException {
+    if (token.equals(expired)) {
+      var user =
+          Map.of("name", "app", "password", Files.readString(crowd.secret.resolve("password")));
+      token = call("auth/authenticate", user).path("token").asText();
+    }
   }
 
   private HttpRequest.Builder request(String method, Map<String, ?> body) throws IOException {
     return HttpRequest.newBuilder(crowd.endpoint.resolve("/v3/" + method))
-        .header("Authorization", token)
+        .header("Authorization", method.startsWith("auth/") ? "" : token)
         .POST(HttpRequest.BodyPublishers.ofByteArray(JSON.writeValueAsBytes(body)));
   }
 
@@ -112,16 +117,15 @@ final class GatewayApplication {
   }
 
   private void attempt(Step step) throws InterruptedException {
+    var used = token;
     try {
-      if (token.isEmpty()) {
-        logIn();
-      }
       step.take();
     } catch (IOException | UncheckedIOException e) {
       if (String.valueOf(e.getMessage()).contains("auth token")) {
-        token = "";
+        attempt(() -> logIn(used));
+      } else {
+        Thread.sleep(PAUSE);
       }
-      Thread.sleep(PAUSE);
     }
   }
 
