@@ -13,7 +13,7 @@ BUILD_IMAGES = $(MAKE) --no-print-directory image
 # Runs tests with these arguments of Maven, and ends with what was slow or skipped.
 RUN_TESTS = @JAVA_HOME="$(JDK)" scripts/run-tests $(GROUP:%=%/)$@
 # Runs tests of the node and of backups as they were built last. The phase only lets the modules find each other.
-NODE_TESTS = $(RUN_TESTS) -pl backup -am compile -Dmaven.main.skip -Dprotobuf.skip -Dspotless.check.skip \
+NODE_TESTS = $(RUN_TESTS) -pl backup -am test-compile -Dmaven.main.skip -Dprotobuf.skip -Dspotless.check.skip \
   failsafe:integration-test@alone failsafe:integration-test@beside-others failsafe:verify
 E2E_TESTS = $(RUN_TESTS) -Pe2e -pl e2e -am verify -Dtest=none $(E2E_OPTIONS)
 ALL_TAGS = '-Dkelvin.test.tags=any() | none()'

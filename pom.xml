@@ -21,6 +21,8 @@
     <module>api</module>
     <module>checker</module>
     <module>cli</module>
+    <module>raft</module>
+    <module>store</module>
     <module>node</module>
     <module>backup</module>
     <module>operator</module>
@@ -329,6 +331,28 @@
         <groupId>io.etcd</groupId>
         <artifactId>jetcd-core</artifactId>
         <version>${jetcd.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kelvin</groupId>
+        <artifactId>kelvin-raft</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kelvin</groupId>
+        <artifactId>kelvin-raft</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.kelvin</groupId>
+        <artifactId>kelvin-store</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kelvin</groupId>
+        <artifactId>kelvin-store</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>dev.kelvin</groupId>

@@ -20,9 +20,19 @@
   <dependencies>
     <dependency>
       <groupId>dev.kelvin</groupId>
-      <artifactId>kelvin-node</artifactId>
-      <!-- The launchers put the node's program and its libraries on the class path. -->
+      <artifactId>kelvin-store</artifactId>
+      <!-- The launchers put the node's libraries on the class path. -->
       <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.kelvin</groupId>
+      <artifactId>kelvin-cli</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.kelvin</groupId>
+      <artifactId>kelvin-node</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>

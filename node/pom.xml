@@ -10,7 +10,7 @@
   </parent>
   <artifactId>kelvin-node</artifactId>
   <name>Kelvin node</name>
-  <description>A node: Raft, the store, and the servers for clients</description>
+  <description>A member: it runs Raft and the store, and serves clients and other members</description>
 
   <dependencies>
     <dependency>
@@ -20,6 +20,14 @@
     <dependency>
       <groupId>dev.kelvin</groupId>
       <artifactId>kelvin-cli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.kelvin</groupId>
+      <artifactId>kelvin-raft</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.kelvin</groupId>
+      <artifactId>kelvin-store</artifactId>
     </dependency>
     <dependency>
       <groupId>io.quarkus</groupId>
@@ -162,6 +170,18 @@
     <dependency>
       <groupId>io.prometheus</groupId>
       <artifactId>simpleclient_common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.kelvin</groupId>
+      <artifactId>kelvin-raft</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.kelvin</groupId>
+      <artifactId>kelvin-store</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.kelvin</groupId>

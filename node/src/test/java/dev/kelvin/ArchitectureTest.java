@@ -25,11 +25,11 @@ import java.util.List;
     packages = "dev.kelvin",
     importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.WithoutStubs.class})
 class ArchitectureTest {
-  /** Leaves out what is generated, half of all classes: it depends on nothing of Kelvin's. */
+  /** Leaves out the tests of other modules, and what is generated, which is half of all classes. */
   static final class WithoutStubs implements ImportOption {
     @Override
     public boolean includes(Location location) {
-      return !location.contains("/dev/kelvin/proto/");
+      return !location.contains("/dev/kelvin/proto/") && !location.contains("-tests.jar");
     }
   }
 

@@ -1,6 +1,6 @@
 package dev.kelvin.backup;
 
-import dev.kelvin.cli.Bytes;
+import dev.kelvin.text.Bytes;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

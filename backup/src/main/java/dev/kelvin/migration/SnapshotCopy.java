@@ -1,4 +1,5 @@
 package dev.kelvin.migration;
+import dev.kelvin.store.model.Lease;
 
 import dev.kelvin.api.LeaseRequests;
 import dev.kelvin.auth.AuthState;
@@ -147,7 +148,7 @@ final class SnapshotCopy {
           grant.accept(lease.getId(), lease.getTtl());
         });
     // As in etcd, the keys of a lost lease stay. Nobody may get them with a new lease of that ID.
-    lost.forEach(lease -> grant.accept(lease, LeaseRequests.MAX_TTL));
+    lost.forEach(lease -> grant.accept(lease, Lease.MAX_TTL));
     split(file.users()).forEach(some -> requests.add(entry.setUsers(some).build()));
     requests.finish(beforeLastRequest);
   }

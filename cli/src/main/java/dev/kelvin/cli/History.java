@@ -1,4 +1,5 @@
 package dev.kelvin.cli;
+import dev.kelvin.text.Bytes;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.commandline.Given;

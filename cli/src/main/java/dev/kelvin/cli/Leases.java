@@ -1,4 +1,5 @@
 package dev.kelvin.cli;
+import dev.kelvin.text.Bytes;
 
 import dev.kelvin.client.Method;
 import dev.kelvin.client.NoEndpointException;

@@ -7,6 +7,7 @@ import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
+import dev.kelvin.text.Bytes;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -14,8 +15,8 @@ import org.jspecify.annotations.NullMarked;
  * meant. etcdctl has none of these checks.
  */
 @NullMarked
-final class Slips {
-  static final Option ALL =
+public final class Slips {
+  public static final Option ALL =
       Option.flag("--all", "All keys. An empty prefix is refused without it.");
   static final Option EMPTY =
       Option.flag("--empty", "Lets an empty value replace one that is not empty.");
@@ -23,9 +24,11 @@ final class Slips {
   private Slips() {}
 
   /**
+   * Refuses an empty prefix without --all, and --all with a prefix.
+   *
    * @param name that of the argument with the prefix
    */
-  static void checkPrefix(String name, boolean empty, Given given) {
+  public static void checkPrefix(String name, boolean empty, Given given) {
     if (empty && !given.flag(ALL.name())) {
       throw new UsageException(
           name + " is empty, which means all keys; if you want that, add --all");

@@ -1,4 +1,5 @@
 package dev.kelvin.cli;
+import dev.kelvin.text.Bytes;
 
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.proto.tenant.TenantUsage;

@@ -1,11 +1,11 @@
 package dev.kelvin.kubectl;
 
-import dev.kelvin.cli.Bytes;
 import dev.kelvin.cli.Exit;
 import dev.kelvin.cli.FailedException;
 import dev.kelvin.cli.Session;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
+import dev.kelvin.text.Bytes;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Set;

@@ -1,4 +1,5 @@
 package dev.kelvin.cli;
+import dev.kelvin.text.Bytes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,4 +1,5 @@
 package dev.kelvin.admin;
+import dev.kelvin.store.HoldReport;
 
 import com.google.common.collect.Maps;
 import dev.kelvin.commandline.Version;

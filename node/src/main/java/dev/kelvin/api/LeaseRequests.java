@@ -35,9 +35,6 @@ import java.util.function.Consumer;
  * executor of the exchange, and do not block.
  */
 public final class LeaseRequests {
-  /** The longest TTL, in seconds, as in etcd. */
-  public static final long MAX_TTL = 9_000_000_000L;
-
   /** The most bytes that one lease takes in the response that lists all leases. */
   private static final long LEASE_LENGTH = 13;
 
@@ -71,7 +68,7 @@ public final class LeaseRequests {
     var error = requests.admission().admit(exchange, false);
     if (error != null) {
       exchange.refuse(error);
-    } else if (request.getTTL() > MAX_TTL) {
+    } else if (request.getTTL() > Lease.MAX_TTL) {
       requests
           .admission()
           .require(request, exchange, () -> exchange.refuse(ApiError.TTL_TOO_LARGE));

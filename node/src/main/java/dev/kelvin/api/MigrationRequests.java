@@ -1,4 +1,5 @@
 package dev.kelvin.api;
+import dev.kelvin.store.model.Lease;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
@@ -103,7 +104,7 @@ public final class MigrationRequests {
             .allMatch(
                 entry ->
                     CHANGES.contains(entry.getChangeCase())
-                        && entry.getGrant().getTtlSeconds() <= LeaseRequests.MAX_TTL)) {
+                        && entry.getGrant().getTtlSeconds() <= Lease.MAX_TTL)) {
       return ApiError.MALFORMED;
     }
     var group = ReplayChecks.withPart(reader.journal().getMigration(), request);

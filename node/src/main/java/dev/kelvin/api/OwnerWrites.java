@@ -7,7 +7,7 @@ import dev.kelvin.api.call.ForwardingExchange;
 import dev.kelvin.api.call.StreamedResponse;
 import dev.kelvin.api.check.RequestMemory;
 import dev.kelvin.api.check.WriteLoad;
-import dev.kelvin.cli.Bytes;
+import dev.kelvin.text.Bytes;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.memory.MemoryPool;
 import dev.kelvin.owner.RateLimit;

@@ -12,7 +12,7 @@ import dev.kelvin.api.check.WriteLoad;
 import dev.kelvin.api.read.RangeRead;
 import dev.kelvin.api.read.StoreReads;
 import dev.kelvin.api.read.WriteResponses;
-import dev.kelvin.cli.Bytes;
+import dev.kelvin.text.Bytes;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.memory.Pool;
 import dev.kelvin.memory.Pools;

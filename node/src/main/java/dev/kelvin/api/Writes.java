@@ -1,4 +1,5 @@
 package dev.kelvin.api;
+import dev.kelvin.store.model.Lease;
 
 import com.google.protobuf.MessageLite;
 import dev.kelvin.api.call.Exchange;
@@ -76,7 +77,7 @@ public final class Writes {
    */
   public void put(PutRequest request, long seconds, Exchange exchange) {
     var error = RequestChecks.put(request);
-    if (error == null && seconds > LeaseRequests.MAX_TTL) {
+    if (error == null && seconds > Lease.MAX_TTL) {
       error = ApiError.TTL_TOO_LARGE;
     }
     var leased = request.toBuilder().setLease(LeaseRequests.newId()).build();

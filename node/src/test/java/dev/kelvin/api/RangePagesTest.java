@@ -15,7 +15,7 @@ import dev.kelvin.memory.Pool;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
-import dev.kelvin.sim.SimStoreDirectory;
+import dev.kelvin.store.SimStoreDirectory;
 import dev.kelvin.store.Feed;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.model.Effort;

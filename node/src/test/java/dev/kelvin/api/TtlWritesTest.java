@@ -1,4 +1,5 @@
 package dev.kelvin.api;
+import dev.kelvin.store.model.Lease;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -114,7 +115,7 @@ class TtlWritesTest {
   void aTimeTooLongIsRefused() {
     var exchange = new RecordedExchange(false);
     writes.write(
-        LeaseRequests.MAX_TTL + 1, exchange, (_, _, _) -> fail("there is no lease to write with"));
+        Lease.MAX_TTL + 1, exchange, (_, _, _) -> fail("there is no lease to write with"));
     assertEquals(ApiError.TTL_TOO_LARGE, exchange.answer());
   }
 }

@@ -7,14 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.log.LogConfig;
+import dev.kelvin.log.SimDisk;
 import dev.kelvin.memory.Plans;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.HardState;
 import dev.kelvin.raft.Message.InstallSnapshot;
-import dev.kelvin.sim.SimDisk;
-import dev.kelvin.sim.SimStoreDirectory;
 import dev.kelvin.store.Feed;
+import dev.kelvin.store.SimStoreDirectory;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.model.Change;
 import dev.kelvin.store.model.ChangeListener;

@@ -16,7 +16,7 @@ import dev.kelvin.raft.HardState;
 import dev.kelvin.raft.Message.InstallSnapshot;
 import dev.kelvin.raft.RaftConfig;
 import dev.kelvin.raft.SnapshotMeta;
-import dev.kelvin.sim.SimStoreDirectory;
+import dev.kelvin.store.SimStoreDirectory;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.command.CommandCodec;
 import dev.kelvin.store.model.ClusterState;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.log.LogConfig;
+import dev.kelvin.log.SimDisk;
 import dev.kelvin.raft.Effects;
 import dev.kelvin.raft.HardState;
 import dev.kelvin.raft.Membership;
@@ -12,7 +13,6 @@ import dev.kelvin.raft.Message;
 import dev.kelvin.raft.Raft;
 import dev.kelvin.raft.RaftConfig;
 import dev.kelvin.raft.RaftListener;
-import dev.kelvin.sim.SimDisk;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;

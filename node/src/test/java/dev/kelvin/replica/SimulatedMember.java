@@ -2,6 +2,7 @@ package dev.kelvin.replica;
 
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.log.LogConfig;
+import dev.kelvin.log.SimDisk;
 import dev.kelvin.memory.Plans;
 import dev.kelvin.peer.LinkState;
 import dev.kelvin.peer.PeerMessage;
@@ -9,8 +10,7 @@ import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.HardState;
 import dev.kelvin.raft.Message.InstallSnapshot;
 import dev.kelvin.raft.RaftConfig;
-import dev.kelvin.sim.SimDisk;
-import dev.kelvin.sim.SimStoreDirectory;
+import dev.kelvin.store.SimStoreDirectory;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.command.CommandCodec;
 import dev.kelvin.store.model.ClusterState;

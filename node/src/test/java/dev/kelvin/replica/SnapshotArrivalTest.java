@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntryKind;
 import dev.kelvin.raft.Message.InstallSnapshot;
-import dev.kelvin.sim.SimStoreDirectory;
+import dev.kelvin.store.SimStoreDirectory;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.model.StateMachine;
 import dev.kelvin.store.rocks.StoreConfig;

@@ -1,6 +1,7 @@
 package dev.kelvin.sim;
 
 import dev.kelvin.log.Disk;
+import dev.kelvin.log.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package dev.kelvin.sim;
 import dev.kelvin.log.Disk;
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.log.LogConfig;
+import dev.kelvin.log.SimDisk;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntryKind;
 import dev.kelvin.raft.HardState;

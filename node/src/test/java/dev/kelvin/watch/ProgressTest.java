@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.proto.mvccpb.Event;
-import dev.kelvin.sim.SimStoreDirectory;
 import dev.kelvin.store.Feed;
+import dev.kelvin.store.SimStoreDirectory;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.rocks.StoreConfig;
 import java.util.ArrayList;

@@ -12,7 +12,7 @@ import dev.kelvin.backup.restore.TimelineChoice;
 import dev.kelvin.backup.writer.BackupWriter;
 import dev.kelvin.backup.writer.Cluster;
 import dev.kelvin.backup.writer.SnapshotSaver;
-import dev.kelvin.cli.Bytes;
+import dev.kelvin.text.Bytes;
 import dev.kelvin.cli.Exit;
 import dev.kelvin.proto.standby.ClusterRole;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import dev.kelvin.backup.Reason;
 import dev.kelvin.backup.repository.BackupObject;
 import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.backup.repository.Timeline;
-import dev.kelvin.cli.Bytes;
+import dev.kelvin.text.Bytes;
 import dev.kelvin.cli.Moment;
 import dev.kelvin.proto.history.JournalPosition;
 import dev.kelvin.store.snapshot.BadSnapshotFileException;

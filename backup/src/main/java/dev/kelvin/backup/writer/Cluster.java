@@ -8,7 +8,7 @@ import dev.kelvin.backup.Reason;
 import dev.kelvin.backup.primary.Site;
 import dev.kelvin.backup.primary.Standing;
 import dev.kelvin.backup.repository.Timeline;
-import dev.kelvin.cli.Bytes;
+import dev.kelvin.text.Bytes;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.Exchange;
 import dev.kelvin.client.HistoryMethods;

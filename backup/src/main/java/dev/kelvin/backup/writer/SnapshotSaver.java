@@ -10,7 +10,7 @@ import dev.kelvin.backup.repository.Extent;
 import dev.kelvin.backup.repository.Marks;
 import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.backup.repository.Timeline;
-import dev.kelvin.cli.Bytes;
+import dev.kelvin.text.Bytes;
 import dev.kelvin.format.Feature;
 import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.proto.history.Mark;

@@ -1,6 +1,6 @@
 package dev.kelvin.api.check;
 
-import dev.kelvin.cli.Bytes;
+import dev.kelvin.text.Bytes;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.memory.MemoryPlan;
 import dev.kelvin.owner.Holding;

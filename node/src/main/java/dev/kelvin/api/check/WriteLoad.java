@@ -1,6 +1,6 @@
 package dev.kelvin.api.check;
 
-import dev.kelvin.cli.Bytes;
+import dev.kelvin.text.Bytes;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.owner.Work;
 import dev.kelvin.proto.etcdserverpb.PutRequest;

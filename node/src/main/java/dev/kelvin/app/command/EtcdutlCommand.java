@@ -2,7 +2,7 @@ package dev.kelvin.app.command;
 
 import dev.kelvin.api.EtcdVersion;
 import dev.kelvin.app.options.InitialCluster;
-import dev.kelvin.cli.Bytes;
+import dev.kelvin.text.Bytes;
 import dev.kelvin.cli.Exit;
 import dev.kelvin.cli.Table;
 import dev.kelvin.commandline.Command;

@@ -2,7 +2,7 @@ package dev.kelvin.app.metrics;
 
 import static dev.kelvin.app.metrics.Exposition.Type.GAUGE;
 
-import dev.kelvin.admin.HoldReport;
+import dev.kelvin.store.HoldReport;
 import org.jspecify.annotations.NullMarked;
 
 /** Writes the metrics of the holds of backups. */

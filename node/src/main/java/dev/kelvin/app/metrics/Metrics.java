@@ -4,7 +4,7 @@ import static dev.kelvin.app.metrics.Exposition.Type.COUNTER;
 import static dev.kelvin.app.metrics.Exposition.Type.GAUGE;
 import static dev.kelvin.app.metrics.Exposition.Type.HISTOGRAM;
 
-import dev.kelvin.admin.HoldReport;
+import dev.kelvin.store.HoldReport;
 import dev.kelvin.api.EtcdVersion;
 import dev.kelvin.api.RequestHandler;
 import dev.kelvin.api.Shares;

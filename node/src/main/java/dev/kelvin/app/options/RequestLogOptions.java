@@ -1,7 +1,7 @@
 package dev.kelvin.app.options;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.cli.Bytes;
+import dev.kelvin.text.Bytes;
 import dev.kelvin.trace.RequestLogSettings;
 import java.nio.file.Path;
 import java.util.List;

@@ -31,7 +31,7 @@ import dev.kelvin.proto.etcdserverpb.TxnResponse;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.proto.v3electionpb.ElectionGrpc;
 import dev.kelvin.proto.v3electionpb.LeaderRequest;
-import dev.kelvin.sim.SimStoreDirectory;
+import dev.kelvin.store.SimStoreDirectory;
 import dev.kelvin.store.Feed;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.model.Effort;

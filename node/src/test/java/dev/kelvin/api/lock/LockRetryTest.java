@@ -23,7 +23,7 @@ import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.v3electionpb.CampaignRequest;
 import dev.kelvin.proto.v3lockpb.LockRequest;
 import dev.kelvin.replica.Replica.Failure;
-import dev.kelvin.sim.SimStoreDirectory;
+import dev.kelvin.store.SimStoreDirectory;
 import dev.kelvin.store.Cursors;
 import dev.kelvin.store.Feed;
 import dev.kelvin.store.Store;
