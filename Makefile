@@ -13,7 +13,7 @@ BUILD_IMAGES = $(MAKE) --no-print-directory image
 # Runs tests with these arguments of Maven, and ends with what was slow or skipped.
 RUN_TESTS = @JAVA_HOME="$(JDK)" scripts/run-tests $(GROUP:%=%/)$@
 # Runs tests of the node and of backups as they were built last. The phase only lets the modules find each other.
-NODE_TESTS = $(RUN_TESTS) -pl backup -am test-compile -Dmaven.main.skip -Dprotobuf.skip -Dspotless.check.skip \
+NODE_TESTS = $(RUN_TESTS) -pl integration -am test-compile -Dmaven.main.skip -Dprotobuf.skip -Dspotless.check.skip \
   failsafe:integration-test@alone failsafe:integration-test@beside-others failsafe:verify
 E2E_TESTS = $(RUN_TESTS) -Pe2e -pl e2e -am verify -Dtest=none $(E2E_OPTIONS)
 ALL_TAGS = '-Dkelvin.test.tags=any() | none()'
@@ -63,9 +63,9 @@ else ifneq ($(filter %Test,$(TEST)),)
 	  [ -n "$$modules" ] || { echo "make test: finds no $(TEST).java" >&2; exit 1; }; \
 	  JAVA_HOME="$(JDK)" scripts/run-tests $@ -pl "$$modules" -am test '-Dtest=$(TEST)'
 else
-	@[ -n "$$(find node/src/test backup/src/test -name '$(TEST).java')" ] || \
-	  { echo "make test: finds no $(TEST).java in node/ or backup/; a test in e2e/ runs with make e2e TEST=$(TEST)" >&2; exit 1; }
-	$(BUILD) -pl backup -am
+	@[ -n "$$(find node/src/test backup/src/test integration/src/test -name '$(TEST).java')" ] || \
+	  { echo "make test: finds no $(TEST).java in node/, backup/ or integration/; a test in e2e/ runs with make e2e TEST=$(TEST)" >&2; exit 1; }
+	$(BUILD) -pl integration -am
 	$(NODE_TESTS) '-Dit.test=$(TEST)'
 endif
 
@@ -75,14 +75,14 @@ test-all: ## runs every test once: the quick ones, the core of the slow ones, an
 
 test-group: jdk ## runs slow tests: GROUP=core, or another group of scripts/test-groups.txt
 	@scripts/test-groups --show $(GROUP) >/dev/null
-	$(BUILD) -pl backup,operator,checker -am
+	$(BUILD) -pl integration,operator -am
 	@scripts/test-groups $(GROUP)
 
 turn: ## runs the group of slow tests whose turn it is, by the files of the last commit
 	@$(MAKE) --no-print-directory test-group GROUP=turn
 
 test-slow: jdk ## runs the slower tests of nodes, with short forms of chaos, differential and fuzz
-	$(BUILD) -pl backup -am
+	$(BUILD) -pl integration -am
 	$(NODE_TESTS) '-Dit.test=$(if $(TEST),$(TEST),*IT,*Test)' '-Dkelvin.test.tags=slow & !release'
 
 test-packages: jdk ## installs the archive and the Debian package in containers without Java (needs Docker)
@@ -93,11 +93,11 @@ last-release: jdk
 	@JAVA_HOME="$(JDK)" scripts/released 39d6f011
 
 compatibility: jdk ## upgrades a cluster of the last release to this build, and takes the upgrade back
-	$(BUILD) -pl backup -am
+	$(BUILD) -pl integration -am
 	$(NODE_TESTS) -Dit.test=RollingUpgrade
 
 soak: sim chaos differential fuzz $(TURNS) ## runs sim, chaos, differential, fuzz, the long forms of other tests, and all turns
-	$(RUN_TESTS) -pl backup,operator -am verify \
+	$(RUN_TESTS) -pl integration,operator -am verify \
 	  -Dtest=CopiesTest,RandomNetworkTest,DurableLogTest,FullDiskTest,ModelClusterTest,PrimariesTest -Dkelvin.primaries.seeds=30000 \
 	  -Draft.seeds=$(SEEDS) -Dkelvin.log.seeds=$(SEEDS) -Dkelvin.operator.seeds=$(SEEDS) -Dkelvin.copies.seeds=100 \
 	  -Dit.test=PlannedChangesIT,BackupFaultsIT,DamagedTargetIT,BalancedBackupIT,SwitchoverIT -Dkelvin.standby.seeds=10 \
@@ -114,7 +114,7 @@ turn-0.2.0: TURN = -Dit.test=RollingUpgrade -Dkelvin.upgrade.from=577604eb
 turn-0.3.0: TURN = -Dit.test=RollingUpgrade -Dkelvin.upgrade.from=4eead354
 turn-0.4.0: TURN = -Dit.test=RollingUpgrade -Dkelvin.upgrade.from=6941ef5d
 turn-perf turn-heap turn-0.1.0 turn-0.2.0 turn-0.3.0 turn-0.4.0: jdk
-	$(BUILD) -pl backup -am
+	$(BUILD) -pl integration -am
 	$(NODE_TESTS) $(ALL_TAGS) $(TURN)
 
 turn-operator-faults: TURN = OperatorFaultsIT
@@ -129,15 +129,15 @@ sim: jdk ## simulates clusters with faults: SEEDS=1000 clusters, or one again wi
 	@JAVA_HOME="$(JDK)" scripts/simulate $(if $(SEED),--seed $(SEED),--seeds $(SEEDS))
 
 chaos: jdk ## kills, stops and cuts off real nodes: for SECONDS=60, or the same faults again with SEED=n
-	$(BUILD) -pl node -am
+	$(BUILD) -pl integration -am
 	@JAVA_HOME="$(JDK)" scripts/chaos --seconds $(SECONDS) --round-trip $(ROUND_TRIP) $(if $(SEED),--seed $(SEED))
 
 differential: jdk ## compares the answers of Kelvin and etcd (on PATH): PROGRAMS=2000, or the same again with SEED=n
-	$(BUILD) -pl node -am
+	$(BUILD) -pl integration -am
 	@JAVA_HOME="$(JDK)" scripts/differential --programs $(PROGRAMS) $(if $(SEED),--seed $(SEED))
 
 fuzz: jdk ## sends broken requests to the TCP and HTTP ports: FRAMES=1000000, or the same again with SEED=n
-	$(BUILD) -pl node -am
+	$(BUILD) -pl integration -am
 	@JAVA_HOME="$(JDK)" scripts/fuzz --frames $(FRAMES) $(if $(SEED),--seed $(SEED))
 
 bench: jdk ## compares three Kelvin nodes with three etcd nodes under load: BENCH=--help lists the options

@@ -25,6 +25,7 @@
     <module>store</module>
     <module>node</module>
     <module>backup</module>
+    <module>integration</module>
     <module>operator</module>
     <module>bench</module>
     <module>e2e</module>
@@ -358,6 +359,18 @@
         <groupId>dev.kelvin</groupId>
         <artifactId>kelvin-node</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kelvin</groupId>
+        <artifactId>kelvin-node</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.kelvin</groupId>
+        <artifactId>kelvin-backup</artifactId>
+        <version>${project.version}</version>
+        <type>pom</type>
       </dependency>
       <dependency>
         <groupId>software.amazon.awssdk</groupId>

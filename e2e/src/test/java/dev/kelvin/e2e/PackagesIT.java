@@ -106,7 +106,8 @@ class PackagesIT {
       SHELL.run(
           "cd %s && \"$JAVA_HOME/bin/jar\" xf %s"
               .formatted(
-                  released, Project.ROOT.resolve("node/src/test/resources/released/8a728fc.zip")));
+                  released,
+                  Project.ROOT.resolve("integration/src/test/resources/released/8a728fc.zip")));
       machine.copy(released, "/tmp/released");
       machine.run("chmod -R a+rwX /tmp/released");
       machine.run("nobody", kelvin + " inspect /tmp/released/f5");

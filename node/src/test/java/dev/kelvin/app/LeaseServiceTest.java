@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kelvin.api.FakeNode;
 import dev.kelvin.checker.process.Poll;
 import dev.kelvin.membership.NodeState;
-import dev.kelvin.process.KeepAliveClient;
+import dev.kelvin.testing.KeepAliveClient;
 import dev.kelvin.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseGrpc;
 import dev.kelvin.proto.etcdserverpb.LeaseLeasesRequest;

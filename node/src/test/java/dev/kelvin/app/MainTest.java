@@ -3,12 +3,12 @@ package dev.kelvin.app;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kelvin.process.Finished;
 import dev.kelvin.store.Feed;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.rocks.FileStoreDirectory;
 import dev.kelvin.store.rocks.StoreConfig;
 import dev.kelvin.store.snapshot.SnapshotExport;
+import dev.kelvin.testing.Finished;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

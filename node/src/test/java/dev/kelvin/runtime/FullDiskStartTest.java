@@ -14,7 +14,7 @@ import dev.kelvin.datadir.StartException;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerCredentials;
-import dev.kelvin.process.Tmpfs;
+import dev.kelvin.testing.Tmpfs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package dev.kelvin.sim;
 
-import dev.kelvin.TestCommand;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
+import dev.kelvin.testing.TestCommand;
 import java.util.ArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.LongStream;

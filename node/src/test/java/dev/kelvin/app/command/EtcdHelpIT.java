@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.cli.Commands;
 import dev.kelvin.cli.Main;
-import dev.kelvin.process.Tools;
+import dev.kelvin.testing.Tools;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
