@@ -199,9 +199,11 @@ public record ApiError(int code, String text) {
   // The cluster format, the journal and migrations.
 
   public static final ApiError OLD_FORMAT =
-      failedPrecondition("this needs cluster format 2; switch to it with: kelvin admin format 2");
-  public static final ApiError NO_TENANTS =
-      failedPrecondition("tenants need cluster format 3; switch to it with: kelvin admin format 3");
+      failedPrecondition(
+          "this works when the upgrade of the cluster is finished; upgrade and start all members, or remove them");
+  public static final ApiError RELEASE_TOO_OLD =
+      failedPrecondition(
+          "a member before 0.5.0 cannot run beside this release; upgrade all members to 0.5.0 first, or stop all and start them with this release");
   public static final ApiError FORMAT_TOO_NEW =
       failedPrecondition(
           "this cluster has a format that the release of the node cannot read; start a later one");
@@ -222,8 +224,6 @@ public record ApiError(int code, String text) {
       failedPrecondition("the records do not follow those that the cluster has");
 
   // Standby clusters.
-  public static final ApiError NO_STANDBYS =
-      failedPrecondition("this needs cluster format 4; switch to it with: kelvin admin format 4");
   public static final ApiError STANDBY =
       failedPrecondition(
           "this cluster is a standby, and serves only serializable reads; use the primary, or see kelvin standby promote");

@@ -30,11 +30,14 @@ public enum Feature {
   /** A cluster knows the record that says who is primary, and takes events in parts. */
   PRIMARY_RECORD(1, 9, 0);
 
-  /** The format of new clusters. */
+  /** The format of new clusters, to which the leader raises all others. */
   public static final int NEWEST_CLUSTER_FORMAT = all(Feature::clusterFormat).max().orElseThrow();
 
   /** What a member of this release announces that it reads. */
   public static final int NEWEST_COMMAND_VERSION = all(Feature::commandVersion).max().orElseThrow();
+
+  /** What a member of the last release announces. Older ones cannot run beside this release. */
+  public static final int OLDEST_COMMAND_VERSION = STANDBY.commandVersion;
 
   /** What all features together add to the format of a store. */
   public static final int ALL_STORE_FLAGS = all(Feature::storeFlag).distinct().sum();
@@ -82,13 +85,6 @@ public enum Feature {
         .orElse(1);
   }
 
-  /** The newest cluster format that a member can follow if it reads this version of log entries. */
-  public static int clusterFormatOf(int commandVersion) {
-    return IntStream.rangeClosed(1, NEWEST_CLUSTER_FORMAT)
-        .filter(format -> commandVersionOf(format) <= commandVersion)
-        .max()
-        .orElse(1);
-  }
 
   private static IntStream all(ToIntFunction<Feature> number) {
     return Arrays.stream(values()).mapToInt(number);

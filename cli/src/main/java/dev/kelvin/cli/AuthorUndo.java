@@ -93,7 +93,7 @@ final class AuthorUndo implements KeySource {
     }
     if (unknown > 0) {
       session.say(
-          "changes from before cluster format 3 have no author, and stay; this concerns "
+          "changes from before authors were recorded have none, and stay; this concerns "
               + RestorePreview.keys(unknown));
     }
     var name = Bytes.readable(ByteString.copyFromUtf8(user));

@@ -27,9 +27,7 @@ final class Authors {
   }
 
   static FailedException notRecorded() {
-    return new FailedException(
-        Exit.FAILURE,
-        "--author needs cluster format 3, which records authors from then on: kelvin admin format 3");
+    return new FailedException(Exit.FAILURE, "--author: " + ApiError.OLD_FORMAT.text().replace("kelvin: ", ""));
   }
 
   /** Returns an empty text for a request of nobody. */

@@ -70,12 +70,6 @@ final class Revisions {
             Exit.FAILURE,
             "the release of " + session.client().endpoint() + " records no times; give a revision");
       }
-      if (ApiError.OLD_FORMAT.text().equals(e.getMessage())) {
-        throw new FailedException(
-            Exit.FAILURE,
-            "cluster format 1 records no times; give a revision, which kelvin history KEY shows."
-                + " To record times from now on: kelvin admin format 2");
-      }
       throw e;
     }
   }

@@ -7,7 +7,6 @@ import dev.kelvin.cli.Terminal;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
-import dev.kelvin.format.Feature;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Predicate;
@@ -74,10 +73,6 @@ final class SwitchCommands {
       throw refusal(
           "%s is no standby of %s, or has no copy of it yet"
               .formatted(where(standby), where(primary)));
-    }
-    if (primary.resource().number("status.clusterFormat") < Feature.STANDBY.clusterFormat()) {
-      throw refusal(
-          where(primary) + " needs cluster format 4 to hand over; set its spec.clusterFormat");
     }
   }
 

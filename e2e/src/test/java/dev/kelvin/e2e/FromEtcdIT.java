@@ -37,7 +37,7 @@ class FromEtcdIT {
     // etcd borrows the certificates of this cluster, so they have another CA than those of the live
     // one.
     COPY.applyWithDefaults(
-        "{%s, clusterFormat: 1, tls: {extraNames: [%s]}, bootstrap: {fromSnapshot: {claimName: etcd, path: etcd.db}}}"
+        "{%s, tls: {extraNames: [%s]}, bootstrap: {fromSnapshot: {claimName: etcd, path: etcd.db}}}"
             .formatted(SMALL, server.address()));
     var url = "https://%s:2479".formatted(server.address());
     LIVE.applyWithDefaults(
@@ -73,19 +73,11 @@ class FromEtcdIT {
   }
 
   @Test
-  void aSnapshotOfEtcdFoundsAClusterWhoseFormatIsSwitchedLater() {
+  void aSnapshotOfEtcdFoundsACluster() {
     COPY.awaitSettled(1);
     assertSays("second", COPY.kelvin(APP, "get app/k"));
     assertSays("compacted", COPY.kelvin(APP, "get app/k --rev 2"));
     assertTrue(COPY.status().condition("AtRisk").message().contains("another user app"));
-    assertEquals("1", COPY.field("clusterFormat"));
-
-    var pods = COPY.pods();
-    COPY.patch("{\"clusterFormat\": 3}");
-    COPY.awaitSettled(1);
-    assertEquals("3", COPY.field("clusterFormat"));
-    assertEquals(pods, COPY.pods());
-    assertRefused("no way back", () -> COPY.patch("{\"clusterFormat\": 1}"));
   }
 
   @Test

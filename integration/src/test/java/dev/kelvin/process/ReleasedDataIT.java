@@ -110,10 +110,14 @@ class ReleasedDataIT {
           var place =
               new Place(
                   List.of(), client.getHost(), client.getPort(), peer.getPort(), FreePorts.take());
-          nodes.add(new NodeProcess(dir, member.getName(), place).start());
+          nodes.add(new NodeProcess(dir, member.getName(), place));
         }
+        // The format stays until the last member has shown that it reads the newest.
+        nodes.subList(1, nodes.size()).forEach(NodeProcess::start);
+        holdsEverything(nodes.getLast().awaitReady(), clusterFormat);
+        nodes.getFirst().start();
         for (var node : nodes) {
-          holdsEverything(node.awaitReady(), clusterFormat);
+          holdsEverything(node.awaitReady(), Feature.NEWEST_CLUSTER_FORMAT);
           holdsAuthors(node);
           var listed =
               as("root", node.members()).memberList(MemberListRequest.getDefaultInstance());
@@ -140,10 +144,7 @@ class ReleasedDataIT {
     for (var snapshot : snapshots.split(" ")) {
       try (var node = new NodeProcess(dir, "founded-from-" + snapshot)) {
         node.start("--bootstrap", "--from-snapshot=" + dir.resolve(snapshot), "--bump-revision=0");
-        // A file in etcd's format names no cluster format.
-        holdsEverything(
-            node.awaitReady(),
-            snapshot.contains("etcd") ? Feature.NEWEST_CLUSTER_FORMAT : clusterFormat);
+        holdsEverything(node.awaitReady(), Feature.NEWEST_CLUSTER_FORMAT);
         if (!snapshot.contains("etcd")) {
           holdsAuthors(node);
         }
@@ -157,7 +158,10 @@ class ReleasedDataIT {
     long earlier = facts.get("at").getAsLong();
     long compacted = facts.get("compacted").getAsLong();
     var care = PeerCredentials.password("root", "second-root").attachTo(node.care());
-    assertEquals(format, care.status(StatusRequest.getDefaultInstance()).getClusterFormat());
+    node.await(
+        "format " + format,
+        Duration.ofSeconds(20),
+        () -> care.status(StatusRequest.getDefaultInstance()).getClusterFormat() == format);
     assertEquals(expectedKeys("now.json"), keys(node, 0));
     assertEquals(expectedKeys("at.json"), keys(node, earlier));
 
@@ -167,7 +171,10 @@ class ReleasedDataIT {
     for (var line : json("hash.json").getAsJsonArray()) {
       var then = parse(line.getAsJsonObject().get("HashKV"), HashKVResponse.newBuilder());
       assertEquals(then.getHeader().getRevision(), hash.getHeader().getRevision());
-      assertEquals(then.getHash(), hash.getHash());
+      // The hashes of format 1 have the history, too.
+      if (Feature.JOURNAL.isIn(format) == Feature.JOURNAL.isIn(clusterFormat)) {
+        assertEquals(then.getHash(), hash.getHash());
+      }
       assertEquals(then.getCompactRevision(), hash.getCompactRevision());
     }
 

@@ -1,6 +1,4 @@
 package dev.kelvin.process;
-import dev.kelvin.testing.Finished;
-import dev.kelvin.testing.Tools;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -13,6 +11,8 @@ import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import dev.kelvin.testing.Finished;
+import dev.kelvin.testing.Tools;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -499,18 +499,15 @@ class UndoIT {
   }
 
   @Test
-  void theOldFormatTakesRevisionsAndLowerLimitsAreNamed() {
+  void lowerLimitsAreNamed() {
     try (var old = new NodeProcess(dir, "old")) {
-      old.start("--bootstrap", "--cluster-format=1", "--max-txn-ops=2", "--max-request-bytes=4096")
-          .awaitReady();
+      old.start("--bootstrap", "--max-txn-ops=2", "--max-request-bytes=4096").awaitReady();
       var there = " --endpoints " + old.clientAddress();
       Kv.put(old, "a".repeat(3000), "1");
       Kv.put(old, "b", "2");
       Kv.put(old, "c", "3");
       kelvin(0, "del a z" + there);
-      kelvin(0, "history b" + there, " - ", "delete");
       var undo = "undo -y --all" + there;
-      kelvin(1, undo + " --at " + Instant.now(), "give a revision", "kelvin admin format 2");
       kelvin(1, undo + " --at 4", "--max-txn-ops below 3; nothing was written");
       kelvin(1, undo + " --at 4 --max-txn-ops 1", "Restored 2 keys", "higher --max-request-bytes");
     }

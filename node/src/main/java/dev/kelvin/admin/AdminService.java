@@ -29,7 +29,6 @@ import dev.kelvin.proto.care.SetAsideRequest;
 import dev.kelvin.proto.care.Snapshot;
 import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.care.StatusResponse;
-import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.proto.care.TransferRequest;
 import dev.kelvin.proto.care.TransferResponse;
 import dev.kelvin.proto.care.UpdateRequest;
@@ -79,8 +78,6 @@ public final class AdminService extends CareGrpc.CareImplBase {
     void join(List<PeerAddress> members, long incarnation, PeerCredentials credentials);
 
     void resetRoot(String password);
-
-    void switchFormat(SwitchFormatRequest request);
 
     void demote(DemoteRequest request);
 
@@ -209,11 +206,6 @@ public final class AdminService extends CareGrpc.CareImplBase {
   @Override
   public void resetRoot(ResetRootRequest request, StreamObserver<StatusResponse> answer) {
     live(answer, () -> life.resetRoot(request.getPassword()));
-  }
-
-  @Override
-  public void switchFormat(SwitchFormatRequest request, StreamObserver<StatusResponse> answer) {
-    live(answer, () -> life.switchFormat(request));
   }
 
   @Override

@@ -9,7 +9,6 @@ import dev.kelvin.auth.RootPassword;
 import dev.kelvin.datadir.DiskFullException;
 import dev.kelvin.datadir.Identity;
 import dev.kelvin.error.ApiError;
-import dev.kelvin.format.Feature;
 import dev.kelvin.group.OwnProposals;
 import dev.kelvin.group.RaftGroup;
 import dev.kelvin.membership.MemberChanges;
@@ -18,12 +17,10 @@ import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.proto.care.DemoteRequest;
 import dev.kelvin.proto.care.RecoverRequest;
-import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.proto.standby.Demotion;
 import dev.kelvin.proto.standby.StandbyCommand;
 import dev.kelvin.store.command.CommandCodec;
 import dev.kelvin.store.command.CommandKind;
-import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Member;
 import dev.kelvin.store.model.MemberChange;
 import dev.kelvin.store.model.Standbys;
@@ -116,35 +113,13 @@ public final class NodeAdmin implements AdminService.Life {
   }
 
   @Override
-  public void switchFormat(SwitchFormatRequest request) {
-    var group = group();
-    int format = Journals.clusterFormat(group.store().journal());
-    if (request.getClusterFormat() == format) {
-      return;
-    }
-    if (request.getClusterFormat() < format
-        || request.getClusterFormat() > Feature.NEWEST_CLUSTER_FORMAT) {
-      throw refused(
-          ApiError.failedPrecondition(
-              "a cluster can only switch to a later format, up to %d. For an earlier one, restore a snapshot with --cluster-format"
-                  .formatted(Feature.NEWEST_CLUSTER_FORMAT)));
-    }
-    var refusal =
-        await(OwnProposals.propose(group.replica(), CommandKind.FORMAT, Principal.NOBODY, request));
-    if (refusal.isPresent()) {
-      throw refused(refusal.get());
-    }
-    LOG.infof("the cluster has format %d now", request.getClusterFormat());
-  }
-
-  @Override
   public void demote(DemoteRequest request) {
     var group = group();
     if (request.getClusterId() != node.identity().clusterId()) {
       throw refused(ApiError.OTHER_CLUSTER);
     }
     if (!Standbys.areAllowed(group.store().journal())) {
-      throw refused(ApiError.NO_STANDBYS);
+      throw refused(ApiError.OLD_FORMAT);
     }
     var demotion =
         Demotion.newBuilder()

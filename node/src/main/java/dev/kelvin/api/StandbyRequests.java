@@ -199,7 +199,7 @@ public final class StandbyRequests {
                 node.member()
                     .map(LocalMember::reader)
                     .filter(reader -> Standbys.areAllowed(reader.journal()))
-                    .ifPresentOrElse(action, () -> exchange.refuse(ApiError.NO_STANDBYS)));
+                    .ifPresentOrElse(action, () -> exchange.refuse(ApiError.OLD_FORMAT)));
   }
 
   /** The primary's quota bounds the data, so they take nothing of this cluster's. */

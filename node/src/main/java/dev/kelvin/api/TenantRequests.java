@@ -82,7 +82,7 @@ public final class TenantRequests {
             CommandKind.TENANT,
             command,
             command.toByteArray(),
-            hasTenants() ? null : ApiError.NO_TENANTS,
+            hasTenants() ? null : ApiError.OLD_FORMAT,
             exchange);
   }
 

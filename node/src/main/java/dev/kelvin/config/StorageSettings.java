@@ -15,9 +15,8 @@ import java.util.Optional;
  * @param diskSize the space that the node was given
  * @param reserve usable disk space below which writes that add data are refused
  * @param quotaBytes limit for the store; 0 for none
- * @param clusterFormat that of a cluster that this node founds; 0 for the newest, or that of its
- *     snapshot
- * @param compactsForSpace whether the history of such a cluster gives way to live data
+ * @param compactsForSpace whether the history of a cluster that this node founds gives way to live
+ *     data
  */
 public record StorageSettings(
     Optional<Path> walDirectory,
@@ -27,5 +26,4 @@ public record StorageSettings(
     DiskSize diskSize,
     DiskReserve reserve,
     long quotaBytes,
-    int clusterFormat,
     boolean compactsForSpace) {}

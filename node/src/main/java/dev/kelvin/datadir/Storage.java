@@ -105,17 +105,13 @@ public final class Storage {
       var command = codec.encode(CommandKind.AUTH, first.id(), 0, 0, lock.toByteArray());
       entries.add(new Entry(entries.size() + 1, 1, EntryKind.COMMAND, command));
     }
-    if (settings.clusterFormat() != 1) {
-      int number =
-          settings.clusterFormat() == 0 ? Feature.NEWEST_CLUSTER_FORMAT : settings.clusterFormat();
-      var format =
-          SwitchFormatRequest.newBuilder()
-              .setClusterFormat(number)
-              .setCompactsForSpace(settings.compactsForSpace())
-              .build();
-      var command = codec.encode(CommandKind.FORMAT, first.id(), 0, 0, format.toByteArray());
-      entries.add(new Entry(entries.size() + 1, 1, EntryKind.COMMAND, command));
-    }
+    var format =
+        SwitchFormatRequest.newBuilder()
+            .setClusterFormat(Feature.NEWEST_CLUSTER_FORMAT)
+            .setCompactsForSpace(settings.compactsForSpace())
+            .build();
+    var raise = codec.encode(CommandKind.FORMAT, first.id(), 0, 0, format.toByteArray());
+    entries.add(new Entry(entries.size() + 1, 1, EntryKind.COMMAND, raise));
     var hardState = new HardState(1, first.id(), entries.size());
     try (var log =
         DurableLog.create(new FileDisk(directory.raft()), logConfig(settings), hardState, 0, 0)) {
@@ -146,7 +142,6 @@ public final class Storage {
             new NewCluster(
                 new MemberChange.Found(clusterId, first),
                 rootHash,
-                settings.clusterFormat(),
                 settings.compactsForSpace(),
                 System.currentTimeMillis()));
     var at = Restoration.FOUNDED;

@@ -418,6 +418,7 @@ public final class RaftGroup implements AutoCloseable {
     leaderTasks.every(LeaseForwarder.PERIOD, leases::step);
     leaderTasks.every(LeaseForwarder.PERIOD, compactor::step);
     leaderTasks.every(JournalUpkeep.PERIOD_MILLIS, journal::mark);
+    leaderTasks.every(FormatUpgrade.PERIOD_MILLIS, new FormatUpgrade(replica, store)::step);
     leaderTasks.every(TenantCounting.PERIOD_MILLIS, new TenantCounting(replica, store)::step);
     leaderTasks.every(LeaseForwarder.PERIOD, watches::fitToMemory);
   }

@@ -40,7 +40,6 @@ class NodeConfigTest {
             DiskSize.of(DiskSize.ANY),
             new DiskReserve(1 << 20, true),
             0,
-            2,
             false),
         AutoCompaction.OFF,
         new ClientSettings(true, true),

@@ -109,7 +109,6 @@ public class StartRefusalTest {
             DiskSize.of(DiskSize.ANY),
             new DiskReserve(1 << 20, true),
             0,
-            2,
             false),
         AutoCompaction.OFF,
         new ClientSettings(true, true),

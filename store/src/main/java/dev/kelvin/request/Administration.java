@@ -110,8 +110,6 @@ public final class Administration {
           case SetAsideRequest aside -> member(aside.getMemberId());
           case RecoverRequest recover -> member(recover.getMemberId());
           case ResetRootRequest _ -> Map.of("user", "root");
-          case SwitchFormatRequest format ->
-              Map.of("cluster_format", Integer.toString(format.getClusterFormat()));
           case StandbyCommand standby when !standby.hasProgress() -> Map.of();
           case BootstrapRequest _, LeaveRequest _, DemoteRequest _, InstallRequest _ -> Map.of();
           default -> null;

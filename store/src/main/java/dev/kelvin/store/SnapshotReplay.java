@@ -197,7 +197,7 @@ public final class SnapshotReplay implements AutoCloseable {
   public static HistoryStatus found(Path snapshot, Path work) {
     var directory = FileStoreDirectory.open(work.resolve("store"));
     new Restoration(snapshot, 0, false)
-        .restore(directory, CONFIG, new NewCluster(new MemberChange.Found(1, FOUNDER), 0));
+        .restore(directory, CONFIG, new NewCluster(new MemberChange.Found(1, FOUNDER)));
     try (var founded = Store.open(directory, CONFIG)) {
       return founded.digest();
     }

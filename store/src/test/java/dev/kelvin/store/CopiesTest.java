@@ -274,7 +274,7 @@ class CopiesTest {
     return () -> {
       var founded = FileStoreDirectory.open(folder());
       new Restoration(file, 0, false)
-          .restore(founded, CONFIG, new NewCluster(new MemberChange.Found(9, MEMBER), 0));
+          .restore(founded, CONFIG, new NewCluster(new MemberChange.Found(9, MEMBER)));
       try (var store = Store.open(founded, CONFIG)) {
         assertEquals(List.of(CLUSTER), store.digest().getProvenance().getClusterIdsList());
         return State.of(store);

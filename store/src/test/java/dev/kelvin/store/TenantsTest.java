@@ -26,7 +26,6 @@ import dev.kelvin.raft.Entry;
 import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.command.LeaseCommand;
 import dev.kelvin.store.command.PutWithTtl;
-import dev.kelvin.store.model.Lease;
 import dev.kelvin.store.model.Member;
 import dev.kelvin.store.model.MemberChange;
 import dev.kelvin.store.model.Outcome;
@@ -133,10 +132,9 @@ class TenantsTest {
     return file;
   }
 
-  private Store restore(Path file, int clusterFormat) {
-    var directory = directory(file.getFileName() + "." + clusterFormat);
-    new Restoration(file, 0, false)
-        .restore(directory, CONFIG, new NewCluster(FOUND, clusterFormat));
+  private Store restore(Path file) {
+    var directory = directory(file.getFileName() + ".restored");
+    new Restoration(file, 0, false).restore(directory, CONFIG, new NewCluster(FOUND));
     return Store.open(directory, CONFIG);
   }
 
@@ -172,8 +170,7 @@ class TenantsTest {
         if (round % 20 == 0) {
           try (var restored =
               restore(
-                  save(round == 20 ? SnapshotExport.Format.ETCD : SnapshotExport.Format.NATIVE),
-                  0)) {
+                  save(round == 20 ? SnapshotExport.Format.ETCD : SnapshotExport.Format.NATIVE))) {
             assertUsage(restored);
             assertEquals(store.digest().getDigest(), restored.digest().getDigest());
           }
@@ -444,21 +441,5 @@ class TenantsTest {
     assertRefused("permission denied", feed.run(Feed.revoke(5)));
     as("a");
     assertEquals("", error(feed.run(Feed.put("a/k", "v", 5))));
-  }
-
-  @Test
-  void aRestoreIntoFormat2HasKeysButNoTenants() throws IOException {
-    add(tenant("a").setMaxKeys(1));
-    as("a");
-    feed.run(Feed.grant(5, 9));
-    feed.run(Feed.put("a/k", "v", 5));
-    try (var restored = restore(save(SnapshotExport.Format.NATIVE), 2)) {
-      assertTrue(restored.tenants().isEmpty());
-      assertEquals(List.of(new Lease(5, 9, 0)), restored.leases());
-      assertEquals(store.digest().getDigest().getKeys(), restored.digest().getDigest().getKeys());
-      feed = new Feed(restored);
-      as("root");
-      assertRefused("need cluster format 3", add(tenant("a")));
-    }
   }
 }

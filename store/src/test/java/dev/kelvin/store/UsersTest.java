@@ -225,7 +225,7 @@ class UsersTest {
     var restored = FileStoreDirectory.open(dir.resolve("new"));
     var first = new Member(1, "new", List.of("http://new:1"), List.of(), false, 1, 2);
     new Restoration(file, 0, false)
-        .restore(restored, config, new NewCluster(new MemberChange.Found(9, first), 1));
+        .restore(restored, config, new NewCluster(new MemberChange.Found(9, first)));
     try (var next = Store.open(restored, config)) {
       assertUsersAre(next);
       assertEquals(3, format(next, file));

@@ -59,7 +59,6 @@ final class WriteCommands {
           repository,
           context.given().flag("--remember") ? Memory.ALL : unasked,
           context.output()::note);
-      Cluster.formatAdvice(status).ifPresent(context.output()::note);
       return context
           .output()
           .success(

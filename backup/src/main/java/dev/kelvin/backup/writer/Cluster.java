@@ -93,16 +93,6 @@ public final class Cluster implements AutoCloseable {
         .build();
   }
 
-  /** Says what the cluster lacks for a backup of its changes; empty if nothing. */
-  public static Optional<String> formatAdvice(HistoryStatus status) {
-    if (Feature.JOURNAL.isIn(status.getClusterFormat())) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        "the cluster has format 1, which allows only snapshots; format 2 adds every change between them, and the restore to any moment: "
-            + (status.getClusterFormat() == EARLIER_RELEASE ? "upgrade all nodes, then " : "")
-            + "switch with kelvin admin format 2");
-  }
 
   /**
    * Refuses a cluster that was started from old copies of its disks. It has the same ID, and

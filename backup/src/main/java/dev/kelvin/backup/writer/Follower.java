@@ -153,8 +153,7 @@ final class Follower {
 
   private Optional<ChangeStream> connect(Cluster cluster, HistoryStatus status, Catalog catalog)
       throws IOException {
-    var advice = Cluster.formatAdvice(status).filter(_ -> policy.continuous());
-    if (policy.continuous() && advice.isEmpty()) {
+    if (policy.continuous()) {
       var changes = resume(cluster, status, catalog);
       watch.begin(catalog);
       return Optional.of(changes);
@@ -167,11 +166,7 @@ final class Follower {
       watch.begin(catalog);
       begunId = catalog.id();
     }
-    var mode =
-        advice
-            .map(text -> new Condition(Reason.OLD_CLUSTER_FORMAT, text))
-            .orElseGet(() -> running("snapshots", catalog));
-    state.enter(mode, Optional.of(catalog), Optional.empty());
+    state.enter(running("snapshots", catalog), Optional.of(catalog), Optional.empty());
     return Optional.empty();
   }
 

@@ -77,9 +77,7 @@ public record SnapshotSaver(Repository repository, Cluster cluster, Consumer<Str
   private long date(Cluster.Download download) {
     var state = download.state();
     long clusterMillis =
-        !Feature.JOURNAL.isIn(state.getClusterFormat())
-            ? state.getNow().getTimeMillis()
-            : Math.max(
+Math.max(
                 state.getLastMarkTimeMillis(),
                 firstMarkMillis(state.getNow().getPosition().getRevision()));
     if (Marks.isFuture(clusterMillis)) {

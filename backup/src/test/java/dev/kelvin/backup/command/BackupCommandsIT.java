@@ -278,25 +278,14 @@ class BackupCommandsIT {
   }
 
   @Test
-  void theOldFormatGetsSnapshotsUntilTheSwitch() throws Exception {
-    try (var nodes = new Nodes(directory, 1, "--cluster-format", "1")) {
+  void aWriterWaitsForItsTargetAndStoresTheLastWrite() throws Exception {
+    try (var nodes = new Nodes(directory, 1)) {
       var backup = Backup.inDirectory(directory, nodes.endpoints());
       nodes.put("key", "in the snapshot");
-      var saved = nodes.state();
       Files.delete(directory.resolve("target"));
       try (var writer = new WriterProcess(backup)) {
         writer.awaitReason("BucketMissing");
         Files.createDirectory(directory.resolve("target"));
-        writer.awaitReason("OldClusterFormat");
-        assertTrue(writer.get("/status").contains("kelvin admin format 2"));
-        nodes.put("key", "later");
-        assertEquals(saved, backup.restore("--at=" + Instant.now()));
-
-        nodes
-            .all
-            .getFirst()
-            .care()
-            .switchFormat(SwitchFormatRequest.newBuilder().setClusterFormat(2).build());
         writer.awaitReason("Running");
         writer.await(
             "tested",

@@ -18,8 +18,6 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** On a small volume, history gives way to live data. */
 @NullMarked
@@ -120,10 +118,10 @@ class HistorySpaceIT {
   }
 
   /** The first start decides for a cluster whose later starts give no retention. */
-  @ParameterizedTest
-  @ValueSource(strings = {"--auto-compaction-retention=0", "--cluster-format=1"})
-  void aClusterThatKeepsAllRefusesUntilItIsToldOtherwise(String firstOption) throws Exception {
-    try (var node = node().start("--bootstrap", VOLUME, firstOption).awaitReady()) {
+  @Test
+  void aClusterThatKeepsAllRefusesUntilItIsToldOtherwise() throws Exception {
+    try (var node =
+        node().start("--bootstrap", VOLUME, "--auto-compaction-retention=0").awaitReady()) {
       node.stop();
       node.start(VOLUME).awaitReady();
       assertRefused(() -> overwrite(List.of(node), VOLUME_BYTES));

@@ -103,9 +103,6 @@ final class AdminCommand {
         "Renames the data of a removed or damaged member. The server then waits with an empty disk."),
     LOG_LEVEL(
         "[LEVEL]", "Shows or changes the log level of a node: error, warn, info, debug, trace."),
-    FORMAT(
-        "[NUMBER]",
-        "Shows the cluster format, or switches to 2 or 3. Earlier releases cannot read it."),
     RESET_ROOT("FILE", "Gives root the password in this file. Needs --data-dir."),
     RECOVER(
         "MEMBER",
@@ -291,7 +288,6 @@ final class AdminCommand {
         var level = parameters.isEmpty() ? "" : parameters.getFirst();
         out.println(node.logLevel(LogLevelRequest.newBuilder().setLevel(level).build()).getLevel());
       }
-      case FORMAT -> out.println(format(node, parameters));
       case RESET_ROOT -> {
         var password =
             new OptionSources.Value(parameters.getFirst(), "FILE")
@@ -311,31 +307,6 @@ final class AdminCommand {
     return status;
   }
 
-  private static int format(CareBlockingStub node, List<String> parameters) {
-    var wanted =
-        parameters.stream()
-            .map(text -> new OptionSources.Value(text, "NUMBER").parse(OptionParser::clusterFormat))
-            .findFirst();
-    var status = status(node);
-    if (status.getMembersCount() == 0) {
-      throw Status.FAILED_PRECONDITION
-          .withDescription("no member runs on this node")
-          .asRuntimeException();
-    }
-    int format = Math.max(1, status.getClusterFormat());
-    if (wanted.orElse(format) == format) {
-      return format;
-    }
-    if (wanted.get() > format && status.getFormat() < Feature.commandVersionOf(wanted.get())) {
-      throw Status.FAILED_PRECONDITION
-          .withDescription(
-              "its release has no format " + wanted.get() + "; upgrade all members first")
-          .asRuntimeException();
-    }
-    return node.switchFormat(
-            SwitchFormatRequest.newBuilder().setClusterFormat(wanted.get()).build())
-        .getClusterFormat();
-  }
 
   private StatusResponse recover(CareBlockingStub node, long member, long bump) {
     var found = status(node);

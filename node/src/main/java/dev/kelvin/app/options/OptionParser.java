@@ -203,15 +203,6 @@ public final class OptionParser {
         quotaBytes);
   }
 
-  /**
-   * @throws IllegalArgumentException if this release has no such format
-   */
-  public static int clusterFormat(String text) {
-    if (!text.matches("[1-9]") || Integer.parseInt(text) > Feature.NEWEST_CLUSTER_FORMAT) {
-      throw new IllegalArgumentException("must be from 1 to " + Feature.NEWEST_CLUSTER_FORMAT);
-    }
-    return Integer.parseInt(text);
-  }
 
   private Optional<Restoration> restoration(boolean bootstrap) {
     long bump = get(ServerOption.BUMP_REVISION, OptionParser::bump);

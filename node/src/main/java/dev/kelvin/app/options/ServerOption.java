@@ -177,11 +177,6 @@ public enum ServerOption {
       "BOOLEAN",
       "false",
       "With damaged data, start and wait to be replaced. The operator sets this."),
-  CLUSTER_FORMAT(
-      "cluster-format",
-      "NUMBER",
-      "auto",
-      "Format of a cluster that this member bootstraps: 1 admits versions before 0.3.0, 2 those before 0.4.0, and 3 those before 0.5.0. auto is 4, or that of a snapshot. To switch: kelvin admin format."),
   FROM_SNAPSHOT(
       "from-snapshot",
       "FILE",

@@ -79,9 +79,6 @@ final class StorageOptionParser {
         diskSize,
         new DiskReserve(reserve.orElse(disk.reserveBytes(segment, memtable)), reserve.isPresent()),
         quotaBytes,
-        options.get(
-            ServerOption.CLUSTER_FORMAT,
-            text -> text.equals("auto") ? 0 : OptionParser.clusterFormat(text)),
         compactsForSpace);
   }
 }

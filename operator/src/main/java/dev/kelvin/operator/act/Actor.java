@@ -159,8 +159,6 @@ public final class Actor {
       case Step.GrowVolume(var claim, long bytes) -> objects.growClaim(names, claim, bytes);
       case Step.RenewStatefulSet _ -> objects.orphanStatefulSet(seen);
       case Step.LabelLeader(int ordinal) -> objects.labelLeader(seen, ordinal);
-      case Step.SwitchFormat(long id, int format) ->
-          admin.switchFormat(voter(seen, facts, id, 0), id, format);
       case Step.Demote(long id, _) ->
           admin.demote(voter(seen, facts, id, 0), id, standbyPassword(seen));
       case Step.StartTask(var task) -> objects.startTask(seen, task);

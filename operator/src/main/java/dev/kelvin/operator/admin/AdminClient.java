@@ -225,21 +225,6 @@ public final class AdminClient implements AutoCloseable {
                     .build()));
   }
 
-  /** Switches the cluster to a later format. Any member can be called. */
-  public void switchFormat(AdminAddress node, long cluster, int clusterFormat)
-      throws AdminException {
-    call(
-        node,
-        stub -> {
-          if (stub.status(StatusRequest.getDefaultInstance()).getClusterId() != cluster) {
-            throw Status.FAILED_PRECONDITION
-                .withDescription("the address belongs to another cluster by now")
-                .asRuntimeException();
-          }
-          return stub.switchFormat(
-              SwitchFormatRequest.newBuilder().setClusterFormat(clusterFormat).build());
-        });
-  }
 
   /** Makes a member send its clients away. */
   public void drain(AdminAddress node, long member) throws AdminException {

@@ -36,7 +36,7 @@ public final class Effective {
   private static final KvClusterSpec EMPTY =
       new KvClusterSpec(
           null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-          null, null, null, null, null, null, null, null, null, null, null);
+          null, null, null, null, null, null, null, null, null, null);
   private static final Storage STORAGE =
       new Storage("10Gi", null, null, Storage.AfterUse.Retain, Storage.AfterUse.Retain);
   private static final PodExtras POD =
@@ -302,11 +302,6 @@ public final class Effective {
 
   public Optional<FromEtcd> fromEtcd() {
     return Optional.ofNullable(spec.bootstrap()).map(Bootstrap::fromEtcd);
-  }
-
-  /** 0 if the spec names none. */
-  public int clusterFormat() {
-    return Objects.requireNonNullElse(spec.clusterFormat(), 0);
   }
 
   /**

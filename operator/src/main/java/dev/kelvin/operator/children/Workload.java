@@ -1,6 +1,5 @@
 package dev.kelvin.operator.children;
 
-import dev.kelvin.format.Feature;
 import dev.kelvin.operator.crd.Auth;
 import dev.kelvin.operator.crd.Bootstrap;
 import dev.kelvin.operator.crd.NodeSettings;
@@ -392,11 +391,6 @@ final class Workload {
       settings.putAll(PeerToken.VARIABLES);
     }
     settings.put("OPTIONAL_KELVIN_WAIT_WHEN_DAMAGED", "true");
-    if (effective.clusterFormat() != 0
-        && effective.clusterFormat() < Feature.NEWEST_CLUSTER_FORMAT) {
-      // Only the founding reads it, so it is not part of the digest, and replaces no pod.
-      settings.put("OPTIONAL_KELVIN_CLUSTER_FORMAT", Integer.toString(effective.clusterFormat()));
-    }
     settings.putAll(MetricsToken.VARIABLES);
     OptionalPort.open(effective).forEach(d -> settings.put(d.variable, "0.0.0.0:" + d.port));
     var own = Objects.requireNonNullElse(effective.pod().env(), List.<EnvVar>of());

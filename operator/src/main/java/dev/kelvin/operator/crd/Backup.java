@@ -27,8 +27,7 @@ public record Backup(
         @Size(max = 16)
         @Pattern(NodeSettings.DURATION)
         @Nullable String retention,
-    @JsonPropertyDescription(
-            "Whether to keep every change between the snapshots. Needs cluster format 2. Default: true.")
+    @JsonPropertyDescription("Whether to keep every change between the snapshots. Default: true.")
         @Nullable Boolean continuous,
     @JsonPropertyDescription(
             "When to restore the newest backup as a test: a schedule, or never. Default: @daily.")

@@ -61,11 +61,6 @@ import java.util.stream.Collectors;
     jsonPath = ".metadata.creationTimestamp",
     type = AdditionalPrinterColumn.Type.DATE)
 @AdditionalPrinterColumn(
-    name = "Format",
-    jsonPath = ".status.clusterFormat",
-    type = AdditionalPrinterColumn.Type.INTEGER,
-    priority = 1)
-@AdditionalPrinterColumn(
     name = "Backed-Up",
     jsonPath = ".status.backup.restorableTo.time",
     priority = 1)
@@ -98,12 +93,6 @@ import java.util.stream.Collectors;
         "has(self.spec.storage.ephemeral) || !isQuantity(self.spec.storage.size.replace('B', '')) || quantity(self.spec.storage.size.replace('B', '')).compareTo(quantity(oldSelf.spec.storage.size.replace('B', ''))) >= 0 || quantity(self.spec.storage.size.replace('B', '')).compareTo(quantity('128Mi')) >= 0",
     message = "storage.size cannot shrink below 128Mi, which a member needs",
     fieldPath = ".spec.storage.size")
-@ValidationRule(
-    value =
-        "self.spec.?clusterFormat.orValue(0) != 1 || oldSelf.spec.?clusterFormat.orValue(0) == 1 || self.?status.clusterFormat.orValue(0) == 1",
-    message =
-        "clusterFormat 1 is for a new KvCluster, or for one whose status shows it: there is no way back from 2",
-    fieldPath = ".spec.clusterFormat")
 @ValidationRule(
     value =
         "self.?status.observedGeneration.orValue(-1) >= 0 || !self.spec.?bootstrap.fromEtcd.cutover.hasValue()",

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import dev.kelvin.operator.facts.Wanted;
 import io.fabric8.generator.annotation.Default;
-import io.fabric8.generator.annotation.Max;
 import io.fabric8.generator.annotation.Min;
 import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Size;
@@ -43,9 +42,6 @@ import java.util.List;
         "self.?auth.enabled.orValue(true) || !self.?bootstrap.fromEtcd.userSecretName.hasValue()",
     message = "an etcd with users needs auth.enabled: true, or everybody could read its keys here")
 @ValidationRule(
-    value = "self.?clusterFormat.orValue(2) >= 2 || !self.?bootstrap.fromEtcd.hasValue()",
-    message = "bootstrap.fromEtcd needs clusterFormat 2 or later")
-@ValidationRule(
     value =
         "has(self.backup) || !self.?bootstrap.fromBackup.hasValue() || has(self.bootstrap.fromBackup.target)",
     message = "bootstrap.fromBackup needs a target, unless backup.target is meant")
@@ -62,9 +58,6 @@ import java.util.List;
         "!self.?standby.orValue(false) || self.?backup.target.url.hasValue() && self.backup.?continuous.orValue(true)",
     message =
         "standby needs backup.target.url, the same as the primary has, and continuous backups")
-@ValidationRule(
-    value = "!self.?standby.orValue(false) || self.?clusterFormat.orValue(4) >= 4",
-    message = "standby needs clusterFormat 4")
 public record KvClusterSpec(
     @JsonPropertyDescription(
             "Number of members: 1, 3, 5 or 7. A cluster of 3 tolerates the loss of one member, a cluster of 5 of two, and a cluster of 7 of three. You can change the number at any time, also with kubectl scale.")
@@ -76,7 +69,7 @@ public record KvClusterSpec(
                 "replicas must be 1, 3, 5 or 7: an even number bears no more failures than one less, and more than 7 only cost")
         Integer replicas,
     @JsonPropertyDescription(
-            "Version of Kelvin, for example 0.4.0. It is the tag of the operator's default image. If neither version nor image is set, the members have the version of the operator. A change causes a rolling update, one pod at a time, the leader last.")
+            "Version of Kelvin, 0.5.0 or later. It is the tag of the operator's default image. If neither version nor image is set, the members have the version of the operator. A change causes a rolling update, one pod at a time, the leader last.")
         @Size(min = 1, max = 64)
         @Pattern("^[A-Za-z0-9_][-A-Za-z0-9_.]*$")
         String version,
@@ -98,13 +91,13 @@ public record KvClusterSpec(
     @JsonPropertyDescription("Protocols for clients, in addition to etcd's gRPC API.")
         Protocols protocols,
     @JsonPropertyDescription(
-            "TLS on all ports. A new cluster has it unless enabled is false. The operator makes the certificates and renews them. If you remove this field or one of its own, the cluster keeps what it has. Switching TLS on or off causes rolling updates. Members of 0.1.0 do not start with TLS.")
+            "TLS on all ports. A new cluster has it unless enabled is false. The operator makes the certificates and renews them. If you remove this field or one of its own, the cluster keeps what it has. Switching TLS on or off causes rolling updates.")
         Tls tls,
     @JsonPropertyDescription(
-            "Users and their passwords. Clients of a new cluster have to log in unless enabled is false. The Secret NAME-app has all that an application needs, and NAME-root has the password of root. If you remove this field or one of its own, the cluster keeps what it has. Needs members of 0.2.0 or later.")
+            "Users and their passwords. Clients of a new cluster have to log in unless enabled is false. The Secret NAME-app has all that an application needs, and NAME-root has the password of root. If you remove this field or one of its own, the cluster keeps what it has.")
         Auth auth,
     @JsonPropertyDescription(
-            "Namespaces whose KvTenants can use the cluster. A new cluster has none, not even its own. If you remove an entry, its tenants lose their access, and their keys stay. If you remove the whole field, the entries stay. Needs auth and cluster format 3.")
+            "Namespaces whose KvTenants can use the cluster. A new cluster has none, not even its own. If you remove an entry, its tenants lose their access, and their keys stay. If you remove the whole field, the entries stay. Needs auth.")
         @Size(max = 1024)
         List<TenantNamespace> tenantNamespaces,
     @JsonPropertyDescription("Who can connect to the pods.") Network network,
@@ -126,18 +119,13 @@ public record KvClusterSpec(
             "Continues the cluster with one surviving member after most members were lost for good. The status says when this is necessary, and which member has the most data. Data that only the lost members had is lost.")
         Recovery recovery,
     @JsonPropertyDescription(
-            "Format of the cluster's data: 1 to 4. Without this field, a new cluster gets the newest, and an existing one keeps its format. The operator switches to a later one as soon as all members can follow. There is no way back. Format 2 needs 0.3.0 or later, format 3 needs 0.4.0, and format 4 needs 0.5.0.")
-        @Min(1)
-        @Max(4)
-        Integer clusterFormat,
-    @JsonPropertyDescription(
             "CPU and memory of each container that migrates, backs up or restores the cluster. Default: requests of 50m and 192Mi, and a limit of 768Mi.")
         ResourceRequirements taskResources,
     @JsonPropertyDescription(
             "Backups: snapshots on a schedule, and every change between them. They stay when you remove this field or delete the cluster.")
         Backup backup,
     @JsonPropertyDescription(
-            "If true, the cluster follows the backups of a primary in backup.target, and takes no writes. A primary hands over when you set it. A standby takes over when you remove it, as soon as the primary has handed over. Needs cluster format 4. Default: false.")
+            "If true, the cluster follows the backups of a primary in backup.target, and takes no writes. A primary hands over when you set it. A standby takes over when you remove it, as soon as the primary has handed over. Default: false.")
         Boolean standby,
     @JsonPropertyDescription(
             "Opens a standby or a fenced cluster without its primary, and loses the writes that it lacks. It takes effect only if it is status.standby.epoch + 1 and standby is false, so an old manifest cannot repeat it.")

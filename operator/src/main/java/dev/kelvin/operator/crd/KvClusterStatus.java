@@ -45,7 +45,6 @@ public record KvClusterStatus(
     @JsonPropertyDescription(
             "Time at which the certificates expire. The operator renews its own long before.")
         String certificatesExpireAt,
-    @JsonPropertyDescription("Format of the cluster's data.") Integer clusterFormat,
     @JsonPropertyDescription("The migration that spec.bootstrap.fromEtcd asks for.")
         MigrationStatus migration,
     @JsonPropertyDescription("The backups that spec.backup asks for.") BackupStatus backup,

@@ -29,7 +29,7 @@ public record Metrics(
             "Labels for the ServiceMonitor. Prometheus selects ServiceMonitors by their labels.")
         Map<String, String> labels,
     @JsonPropertyDescription(
-            "Who can read the metrics and nothing else, in the format of network.from. With this field, the members have port 2382 for that, and the ServiceMonitor uses it. Adding or removing the field causes a rolling update. Members before 0.3.0 do not start.")
+            "Who can read the metrics and nothing else, in the format of network.from. With this field, the members have port 2382 for that, and the ServiceMonitor uses it. Adding or removing the field causes a rolling update.")
         @Size(max = 64)
         @ValidationRule(
             value =

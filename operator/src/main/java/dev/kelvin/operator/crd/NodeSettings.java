@@ -79,7 +79,7 @@ public record NodeSettings(
         @Pattern(BYTES)
         String diskReserve,
     @JsonPropertyDescription(
-            "Time between two checks of a member's data for damage, for example 6h (the default). 0 turns them off. Members before 0.3.0 do not start with this field.")
+            "Time between two checks of a member's data for damage, for example 6h (the default). 0 turns them off.")
         @Size(max = 16)
         @Pattern(DURATION_OR_0)
         String corruptCheckTime,
@@ -88,7 +88,7 @@ public record NodeSettings(
         LogLevel logLevel,
     @JsonPropertyDescription("Whether to write log lines as JSON. Default: false.") Boolean logJson,
     @JsonPropertyDescription(
-            "What the audit log of the pods has beside refused logins and changes of users and members. Members before 0.4.0 do not start with this field.")
+            "What the audit log of the pods has beside refused logins and changes of users and members.")
         RequestLog requestLog) {
   private static final String PARTS = "([0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h|d))+";
   static final String DURATION = "^" + PARTS + "$";

@@ -130,14 +130,4 @@ public final class BackingUp implements Concern {
                     "its backup lacks the changes from %s to %s, so no moment between them can be restored"
                         .formatted(gap.from().time(), gap.to().time())));
   }
-
-  static Optional<Trouble> snapshotsOnly(View view) {
-    return started(view.facts().tasks())
-        .filter(writer -> writer.reason().equals("OldClusterFormat"))
-        .map(
-            _ ->
-                new Trouble(
-                    "SnapshotsOnly",
-                    "its backup has only snapshots: with spec.clusterFormat: 2 it has every change, and every moment can be restored"));
-  }
 }

@@ -47,7 +47,6 @@ import java.util.Optional;
  *   <li>{@link Certification#MISSING}: waits for the certificates if there are none.
  *   <li>{@link Authentication#MISSING}: waits for passwords, and for nodes that know users.
  *   <li>{@link Children#OTHERS}: waits until all other child objects are written.
- *   <li>{@link FormatSwitch}: switches to the cluster format in the spec.
  *   <li>{@link Migrating#UNFINISHED}: waits for the cutover.
  *   <li>{@link Switching#UNFINISHED}: waits until the cluster has the role in the spec.
  *   <li>{@link BackingUp#STARTS}: waits until the writer works or fails.
@@ -94,7 +93,6 @@ public final class Decide {
           Certification.MISSING,
           Authentication.MISSING,
           Children.OTHERS,
-          new FormatSwitch(),
           Migrating.UNFINISHED,
           Switching.UNFINISHED,
           BackingUp.STARTS,

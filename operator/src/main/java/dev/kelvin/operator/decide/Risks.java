@@ -26,8 +26,6 @@ final class Risks {
     SizeLimit.risk(view).ifPresent(risks::add);
     BackingUp.leftover(view).ifPresent(risks::add);
     BackingUp.gap(view).ifPresent(risks::add);
-    BackingUp.snapshotsOnly(view).ifPresent(risks::add);
-    FormatSwitch.risk(view).ifPresent(risks::add);
     Migrating.risk(view).ifPresent(risks::add);
     UnusedSnapshot.risk(view).ifPresent(risks::add);
     UnrelatedBackups.risk(view).ifPresent(risks::add);

@@ -31,7 +31,6 @@ public sealed interface Step {
           ApplyCertificates _,
           CreatePassword _,
           ApplyUserSecret _,
-          SwitchFormat _,
           Demote _,
           StartTask _,
           DeleteTask _,
@@ -230,9 +229,6 @@ public sealed interface Step {
 
   /** Labels this pod as the leader's, and removes the label from all others. */
   record LabelLeader(int ordinal) implements Step {}
-
-  /** Switches the cluster to a later format, for good. */
-  record SwitchFormat(long cluster, int clusterFormat) implements Step {}
 
   /**
    * Makes a primary a standby. It also gives a standby the password in root's Secret.

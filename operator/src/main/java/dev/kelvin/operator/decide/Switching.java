@@ -1,6 +1,5 @@
 package dev.kelvin.operator.decide;
 
-import dev.kelvin.format.Feature;
 import dev.kelvin.operator.decide.Alarms.Trouble;
 import dev.kelvin.operator.facts.Auth;
 import dev.kelvin.operator.facts.NodeStatus;
@@ -59,15 +58,9 @@ final class Switching implements Concern {
     var auth = view.facts().auth();
     boolean due =
         primary
-            ? view.wanted().role().standby() && hasFormat(view)
+            ? view.wanted().role().standby()
             : auth.knows(Auth.ROOT) && auth.present().isPresent() && !rootCanLogIn(auth);
     return due ? Optional.of(new Step.Demote(view.cluster(), primary)) : Optional.empty();
-  }
-
-  private static boolean hasFormat(View view) {
-    return view.serving()
-        .filter(leader -> Feature.STANDBY.isIn(leader.clusterFormat()))
-        .isPresent();
   }
 
   /** The standby of a primary without authentication asks for no login. */
@@ -118,11 +111,8 @@ final class Switching implements Concern {
       if (!wish.standby()) {
         return Optional.empty();
       }
-      return hasFormat(view)
-          ? View.wait(
-              "Demoting", "waiting until a backup follows the cluster, so that it can hand over")
-          : View.wait(
-              IMPOSSIBLE, "spec.standby needs cluster format 4: set spec.clusterFormat to 4");
+      return View.wait(
+          "Demoting", "waiting until a backup follows the cluster, so that it can hand over");
     }
     if (!view.facts().tasks().backups().wanted()) {
       return View.wait(

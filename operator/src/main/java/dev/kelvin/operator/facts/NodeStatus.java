@@ -50,7 +50,6 @@ public record NodeStatus(
     List<Member> members,
     boolean fillsUp,
     Disk disk,
-    int clusterFormat,
     Migration.Progress migration,
     Standby standby,
     Drain drain)

@@ -19,7 +19,6 @@ import java.util.Optional;
  * @param leaderService whether there is a service that leads to the leader
  * @param founding the snapshot to found the cluster from; empty if the cluster begins without data
  * @param recovery the recovery from a lost quorum that the spec asks for
- * @param clusterFormat 0 if the spec names none
  * @param hibernate whether the cluster is to have no pods
  * @param storageClass empty if the spec names none
  * @param replaceUnreachableAfter empty if members on unreachable Kubernetes nodes stay
@@ -36,7 +35,6 @@ public record Wanted(
     boolean leaderService,
     Optional<FromSnapshot> founding,
     Optional<RecoveryWish> recovery,
-    int clusterFormat,
     boolean hibernate,
     List<Slip> slips,
     Standby.Wish role,

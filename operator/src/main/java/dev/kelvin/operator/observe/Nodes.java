@@ -60,7 +60,6 @@ public final class Nodes {
             && status.getDiskFree() - status.getDiskReserveBytes() + status.getReclaimableBytes()
                 < (status.getStoreSize() - status.getReclaimableBytes()) / 2,
         disk(status),
-        Math.max(1, status.getClusterFormat()),
         migration(status),
         standby(status),
         switch (status.getDrain()) {

@@ -233,7 +233,6 @@ public record Observation(
             .map(bumped -> new Wanted.FromSnapshot(children.digest(cluster, image, true), bumped)),
         Optional.ofNullable(effective.spec().recovery())
             .map(r -> new RecoveryWish(r.name(), r.survivor())),
-        effective.clusterFormat(),
         effective.hibernate(),
         Stream.concat(Slips.of(cluster, auth).stream(), editedImage().stream()).toList(),
         new Standby.Wish(effective.standby(), effective.failover()),

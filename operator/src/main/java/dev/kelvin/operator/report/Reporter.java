@@ -137,7 +137,6 @@ public final class Reporter {
         s.auth(),
         s.storageCapacity(),
         s.certificatesExpireAt(),
-        s.clusterFormat(),
         s.migration(),
         s.backup(),
         s.restored(),

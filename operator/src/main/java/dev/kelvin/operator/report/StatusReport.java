@@ -35,7 +35,7 @@ public final class StatusReport {
   private static final KvClusterStatus NOTHING =
       new KvClusterStatus(
           null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-          null, null, null, null, null, null, null, null, null);
+          null, null, null, null, null, null, null, null);
 
   private StatusReport() {}
 
@@ -89,7 +89,6 @@ public final class StatusReport {
         facts.tls().wanted() == Mode.OFF
             ? null
             : facts.tls().issued().map(c -> c.end().toString()).orElse(null),
-        leader.map(NodeStatus::clusterFormat).orElse(last.clusterFormat()),
         MigrationReport.of(facts.tasks(), leader.map(NodeStatus::migration), last.migration()),
         role == null || role.equals(Standby.Role.PRIMARY.word())
             ? BackupReport.of(
@@ -144,7 +143,6 @@ public final class StatusReport {
         s.auth(),
         s.storageCapacity(),
         s.certificatesExpireAt(),
-        s.clusterFormat(),
         s.migration(),
         s.backup(),
         s.restored(),

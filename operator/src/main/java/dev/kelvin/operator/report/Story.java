@@ -122,8 +122,6 @@ public record Story(String reason, String message, boolean warning) {
                   bytes);
           case Step.RenewStatefulSet _ ->
               normal("StatefulSetRenewed", "renews the StatefulSet and leaves its pods");
-          case Step.SwitchFormat(_, int format) ->
-              normal("FormatSwitched", "switches to cluster format %d", format);
           case Step.Demote(_, boolean primary) ->
               primary
                   ? normal("Demoted", "makes the cluster a standby, which takes no writes")

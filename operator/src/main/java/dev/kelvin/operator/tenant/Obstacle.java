@@ -10,7 +10,6 @@ final class Obstacle extends Exception {
     ClusterUnavailable,
     ClusterUnreachable,
     ClusterPaused,
-    ClusterFormatTooOld,
     AuthDisabled,
     NamespaceNotAllowed,
     PrefixNotAllowed,

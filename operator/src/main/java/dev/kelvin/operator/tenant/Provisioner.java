@@ -41,9 +41,6 @@ final class Provisioner {
     this.now = now;
   }
 
-  static boolean hasTenants(KvCluster cluster) {
-    return Feature.TENANTS.isIn(Objects.requireNonNullElse(cluster.getStatus().clusterFormat(), 0));
-  }
 
   boolean ends(KvTenant tenant) {
     return tenant.isMarkedForDeletion() || admission.denial(tenant).isPresent();
@@ -138,12 +135,6 @@ final class Provisioner {
       throw new Obstacle(
           Reason.AuthDisabled,
           "clients of the KvCluster do not have to log in yet, so no prefix is protected: see its status");
-    }
-    if (!hasTenants(cluster)) {
-      throw new Obstacle(
-          Reason.ClusterFormatTooOld,
-          "tenants need spec.clusterFormat: %d in the KvCluster, and nodes of 0.4.0 or later"
-              .formatted(Feature.TENANTS.clusterFormat()));
     }
   }
 }

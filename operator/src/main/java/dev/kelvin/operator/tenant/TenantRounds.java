@@ -112,7 +112,7 @@ public final class TenantRounds {
       throws Obstacle, AdminException {
     var connection = clusters.connect(cluster);
     try (var session = connection.session()) {
-      var store = new TenantStore(session, Provisioner.hasTenants(cluster));
+      var store = new TenantStore(session);
       var admission = new Admission(cluster);
       var known = tenants.stream().map(TenantName::of).collect(Collectors.toSet());
       for (var owner : store.owners()) {

@@ -31,15 +31,10 @@ final class TenantStore {
   /** Whether the node has stored a read limit; null until one was sent. */
   private @Nullable Boolean hasReadLimits;
 
-  /**
-   * @param supported whether the format of the cluster has tenants
-   */
-  TenantStore(AuthSession session, boolean supported) throws AdminException {
+  TenantStore(AuthSession session) throws AdminException {
     this.session = session;
     this.accounts = new TenantAccounts(session);
-    if (supported) {
       list().forEach(usage -> tenants.put(usage.getTenant().getName(), usage));
-    }
   }
 
   private List<TenantUsage> list() throws AdminException {

@@ -106,7 +106,6 @@ class ActorTest {
             true,
             Optional.empty(),
             Optional.empty(),
-            0,
             false,
             List.of(),
             Standby.Wish.PRIMARY,

@@ -335,13 +335,4 @@ class WorkloadTest {
             "KELVIN_REQUEST_LOG_WRITES=/a\\x2cb,\\x24(HOME)\\x20\\xc3\\xbc"),
         variables);
   }
-
-  @Test
-  void theClusterFormatReachesTheFounderAndReplacesNoPod() {
-    var variable = new EnvVar("OPTIONAL_KELVIN_CLUSTER_FORMAT", "1", null);
-    assertTrue(pod("{clusterFormat: 1}").getContainers().getFirst().getEnv().contains(variable));
-    assertEquals(pod("{}"), pod("{clusterFormat: 4}"));
-    assertEquals(Built.digest("{}"), Built.digest("{clusterFormat: 2}"));
-    assertEquals(Built.digest("{}"), Built.digest("{clusterFormat: 1}"));
-  }
 }

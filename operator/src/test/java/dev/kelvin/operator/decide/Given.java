@@ -150,8 +150,6 @@ final class Given {
   Auth auth = Auth.NONE;
   Optional<Auth.Managed> managed = Optional.empty();
   int format = 2;
-  int clusterFormat = 1;
-  int wantedFormat;
   Backups backups = Backups.NONE;
   Migration.Phase phase = Migration.Phase.NONE;
   Optional<Migration> migration = Optional.empty();
@@ -316,7 +314,6 @@ final class Given {
             false,
             founding.map(children -> new Wanted.FromSnapshot(children, true)),
             wish,
-            wantedFormat,
             hibernate,
             List.of(),
             standbyWish,
@@ -396,7 +393,6 @@ final class Given {
         blank || p.cluster != CLUSTER ? List.of() : members,
         p.fillsUp,
         p.disk,
-        clusterFormat,
         new Migration.Progress(phase, 0),
         standby,
         p.drain);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.operator.facts.Auth;
 import dev.kelvin.operator.facts.Backups;
+import dev.kelvin.operator.facts.Refusal;
 import dev.kelvin.operator.facts.Standby;
 import dev.kelvin.operator.facts.Standby.Role;
 import dev.kelvin.operator.facts.Task;
@@ -28,7 +29,6 @@ class SwitchingTest {
 
   @BeforeEach
   void withBackups() {
-    given.clusterFormat = 4;
     given.backups =
         new Backups(
             Optional.of("s3://b"),
@@ -65,8 +65,9 @@ class SwitchingTest {
   void aNewStandbyNeverGetsAWriterEvenIfItsDemotionIsRefused() {
     given.standbyWish = new Standby.Wish(true, 0);
     assertEquals(new Step.Demote(Given.CLUSTER, true), given.step());
-    given.clusterFormat = 3;
-    assertEquals("RoleImpossible", given.waits());
+    given.refusals.add(
+        new Refusal(given.step().toString(), Refusal.Reason.REFUSED, "not now", 1, false));
+    assertEquals("Demoting", given.waits());
   }
 
   @Test

@@ -274,7 +274,6 @@ class BrokenDecisionsTest {
                 n.members(),
                 false,
                 NodeStatus.Disk.UNKNOWN,
-                1,
                 Migration.Progress.NONE,
                 Standby.NONE,
                 n.drain())

@@ -410,7 +410,6 @@ final class ModelOperator {
         List.of(),
         false,
         NodeStatus.Disk.UNKNOWN,
-        1,
         Migration.Progress.NONE,
         Standby.NONE,
         pod.drain());
@@ -450,7 +449,6 @@ final class ModelOperator {
         config == null ? List.of() : members(pod, config),
         false,
         NodeStatus.Disk.UNKNOWN,
-        1,
         Migration.Progress.NONE,
         Standby.NONE,
         pod.drain());
@@ -579,7 +577,7 @@ final class ModelOperator {
         case Step.Wake(int size) -> scale(size, 0);
         case Step.StartTask(var task) -> kube.backups.start(task, cache.wanted.generation());
         case Step.DeleteTask(var task) -> kube.backups.delete(task);
-        case Step.SwitchFormat _, Step.Demote _, Step.Introduce _ ->
+        case Step.Demote _, Step.Introduce _ ->
             throw new AssertionError("no spec of the model asks for " + step);
       }
     } catch (ModelRaft.Refused e) {

@@ -38,7 +38,6 @@ class ModelStoriesTest {
             true,
             w.founding(),
             w.recovery(),
-            0,
             false,
             List.of(),
             Standby.Wish.PRIMARY,

@@ -106,7 +106,6 @@ final class Scenario {
             ? Optional.of(new Wanted.FromSnapshot(founding("template 0"), true))
             : Optional.empty(),
         Optional.empty(),
-        0,
         false,
         List.of(),
         Standby.Wish.PRIMARY,
@@ -144,7 +143,6 @@ final class Scenario {
         w.leaderService(),
         w.founding().map(_ -> new Wanted.FromSnapshot(founding(children), true)),
         w.recovery(),
-        0,
         hibernate,
         List.of(),
         Standby.Wish.PRIMARY,
@@ -468,7 +466,6 @@ final class Scenario {
             w.leaderService(),
             w.founding(),
             Optional.of(new RecoveryWish(name, w.pod(survivor))),
-            0,
             w.hibernate(),
             List.of(),
             Standby.Wish.PRIMARY,

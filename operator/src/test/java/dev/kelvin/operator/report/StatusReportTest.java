@@ -72,7 +72,6 @@ class StatusReportTest {
                 true,
                 Optional.empty(),
                 Optional.empty(),
-                0,
                 false,
                 List.of(),
                 Standby.Wish.PRIMARY,

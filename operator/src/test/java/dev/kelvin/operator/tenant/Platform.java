@@ -93,10 +93,10 @@ final class Platform implements AutoCloseable {
   }
 
   void allow(String namespaces) {
-    cluster("tenantNamespaces: [%s]".formatted(namespaces), true, 3);
+    cluster("tenantNamespaces: [%s]".formatted(namespaces), true);
   }
 
-  void cluster(String spec, boolean available, int format) {
+  void cluster(String spec, boolean available) {
     api.put(
         CLUSTER,
         """
@@ -105,9 +105,9 @@ final class Platform implements AutoCloseable {
         metadata: {name: demo, namespace: infra}
         spec: {auth: {}, %s}
         status:
-          {leader: demo-0, clusterId: "0000000000000000", clusterFormat: %d, conditions: [{type: Available, status: "%s"}]}
+          {leader: demo-0, clusterId: "0000000000000000", conditions: [{type: Available, status: "%s"}]}
         """
-            .formatted(spec, format, available ? "True" : "False"));
+            .formatted(spec, available ? "True" : "False"));
   }
 
   private static String path(String id) {

@@ -137,10 +137,8 @@ class TenantRoundsTest {
   }
 
   @Test
-  void aClusterThatIsOpenOrOfAnOldFormatGetsNoTenant() throws AdminException {
+  void aClusterThatIsOpenGetsNoTenant() throws AdminException {
     platform.create(ORDERS, "prefix: /shop/o/");
-    platform.cluster("tenantNamespaces: [%s]".formatted(SHOP), true, 2);
-    assertRefused(ORDERS, "ClusterFormatTooOld");
     platform.allow(SHOP);
     platform.root.call(stub -> stub.authDisable(AuthDisableRequest.getDefaultInstance()));
     assertRefused(ORDERS, "AuthDisabled");
@@ -277,13 +275,13 @@ class TenantRoundsTest {
   @Test
   void noPasswordIsSentBeforeTheLeaderHasTheTlsOfTheSpec() throws AdminException {
     platform.create(ORDERS, "prefix: /shop/o/");
-    platform.cluster("tls: {}, tenantNamespaces: [%s]".formatted(SHOP), true, 3);
+    platform.cluster("tls: {}, tenantNamespaces: [%s]".formatted(SHOP), true);
     assertRefused(ORDERS, "ClusterUnreachable");
   }
 
   @Test
   void withAnotherCaTheSecretHasNoKeyOfTheCluster() throws Obstacle {
-    platform.cluster("tls: {secretName: own}", true, 3);
+    platform.cluster("tls: {secretName: own}", true);
     platform.create(ORDERS, "prefix: /shop/o/");
     var now = Instant.now();
     var nodes = OwnAuthority.issue(OwnAuthority.create("own", now), "node", List.of(), now);
@@ -343,7 +341,7 @@ class TenantRoundsTest {
   @Test
   void anUnreadableSpecWithdrawsNothing() throws AdminException {
     var secret = orders("");
-    platform.cluster("replicas: many", true, 3);
+    platform.cluster("replicas: many", true);
     platform.round();
     assertEquals("ClusterUnreachable", platform.reason(ORDERS));
     assertEquals(RIGHTS, platform.rights(secret));
@@ -365,7 +363,7 @@ class TenantRoundsTest {
   @Test
   void aTenantThatIsDeletedWhileTheClusterIsDownEndsWhenItIsBack() throws AdminException {
     orders("");
-    platform.cluster("tenantNamespaces: [%s]".formatted(SHOP), false, 3);
+    platform.cluster("tenantNamespaces: [%s]".formatted(SHOP), false);
     platform.delete(ORDERS);
     platform.round();
     assertEquals(List.of(), platform.ids());
@@ -377,7 +375,7 @@ class TenantRoundsTest {
   @Test
   void theDeletionOfKeysWaitsForTheClusterAndTakesOnlyThePrefix() {
     orders("whenDeleted: Delete");
-    platform.cluster("tenantNamespaces: [%s]".formatted(SHOP), false, 3);
+    platform.cluster("tenantNamespaces: [%s]".formatted(SHOP), false);
     platform.delete(ORDERS);
     platform.round();
     assertEquals("ClusterUnavailable", platform.reason(ORDERS));
@@ -475,7 +473,7 @@ class TenantRoundsTest {
     platform.create("infra/a", "prefix: /infra/");
     platform.round();
     var told = platform.tenant("bank/a").getStatus();
-    platform.cluster("replicas: many", true, 3);
+    platform.cluster("replicas: many", true);
     platform.round();
     assertEquals(told, platform.tenant("bank/a").getStatus());
     platform.api.remove(Platform.CLUSTER);

@@ -47,7 +47,7 @@ final class RoleChanges {
 
   Outcome run(StandbyCommand command) {
     if (!Standbys.areAllowed(journal.state())) {
-      return new Outcome.Failed(ApiError.NO_STANDBYS);
+      return new Outcome.Failed(ApiError.OLD_FORMAT);
     }
     return switch (rules().of(command)) {
       case RoleRules.Refused(var error) -> new Outcome.Failed(error);

@@ -92,7 +92,7 @@ final class TenantBatch {
   /** Carries out a command, or returns why it is refused. */
   @Nullable ApiError apply(TenantCommand command, JournalStateOrBuilder journal) {
     var refusal =
-        Journals.hasTenants(journal) ? TenantRules.ofCommand(command) : ApiError.NO_TENANTS;
+        Journals.hasTenants(journal) ? TenantRules.ofCommand(command) : ApiError.OLD_FORMAT;
     if (refusal == null) {
       refusal = TenantRules.ofStore(command, tenants);
     }

@@ -230,8 +230,8 @@ public final class CommandCodec {
     for (var member : cluster.members()) {
       if (member.format() < version) {
         return ApiError.failedPrecondition(
-            "member %016x (%s) runs a release without %s; upgrade it first"
-                .formatted(member.id(), member.name(), featureOf(version)));
+            "member %016x (%s) runs an earlier release; upgrade it first"
+                .formatted(member.id(), member.name()));
       }
     }
     return null;
@@ -241,17 +241,6 @@ public final class CommandCodec {
   public static boolean endsRecord(JournalState journal, ClusterState cluster) {
     return journal.getStandby().hasRecord()
         && refusal(Feature.PRIMARY_RECORD.commandVersion(), cluster) == null;
-  }
-
-  private static String featureOf(int version) {
-    if (version == Feature.READ_LIMITS.commandVersion()) {
-      return "read limits";
-    }
-    if (version == Feature.SKIPPED_REVISIONS.commandVersion()) {
-      return "skipped revisions and the record of primaries";
-    }
-    int format = Feature.clusterFormatOf(version);
-    return format > 1 ? "cluster format " + format : "users and roles";
   }
 
   /** Returns the refusal of a node that reads entries up to a format version; or null. */

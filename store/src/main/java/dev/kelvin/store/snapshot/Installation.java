@@ -112,7 +112,7 @@ public final class Installation {
       batch.deleteAll(RowFormat.JOURNAL);
       batch.deleteAll(RowFormat.STAGED);
       try (var rows = DatabaseSource.latest(database, copied)) {
-        Restoration.takeOverLeasesAndTenants(rows, true, batch);
+        Restoration.renewLeases(rows, batch);
       }
       var users = AuthRow.decode(database.get(AuthRow.KEY)).replacing(old.auth());
       batch.put(AuthRow.KEY, users.encode());

@@ -7,7 +7,6 @@ import dev.kelvin.proto.etcdfiles.Origin;
 import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.proto.history.Provenance;
 import dev.kelvin.proto.journal.JournalState;
-import dev.kelvin.proto.tenant.TenantRow;
 import dev.kelvin.store.apply.OpenStore;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.Journals;
@@ -26,7 +25,6 @@ import dev.kelvin.store.rocks.RowBatch;
 import dev.kelvin.store.rocks.RowFormat;
 import dev.kelvin.store.rocks.StoreConfig;
 import dev.kelvin.store.rocks.StoreException;
-import dev.kelvin.store.rocks.TenantRows;
 import dev.kelvin.store.scan.CachedDatabase;
 import dev.kelvin.store.scan.DatabaseSource;
 import dev.kelvin.store.scan.LeaseRows;
@@ -164,9 +162,9 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
       var journal =
           provenance.hasRole()
               ? journalOfStandby(meta, cluster, provenance, batch)
-              : journal(meta, cluster, cluster.clusterFormat(), batch);
+              : journal(meta, cluster, batch);
       try (var rows = DatabaseSource.latest(database, meta)) {
-        takeOverLeasesAndTenants(rows, Journals.hasTenants(journal), batch);
+        renewLeases(rows, batch);
       }
       var users = AuthRow.decode(database.get(AuthRow.KEY));
       if (rootHash.isPresent() && provenance.hasRole()) {
@@ -196,26 +194,14 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
     }
   }
 
-  static void takeOverLeasesAndTenants(DatabaseSource rows, boolean withTenants, RowBatch batch) {
+  static void renewLeases(DatabaseSource rows, RowBatch batch) {
     new LeaseRows(rows)
         .leases(
             lease ->
                 batch.put(
                     RowFormat.lease(lease.id()),
                     RowFormat.leaseValue(
-                        new Lease(
-                            lease.id(),
-                            lease.ttl(),
-                            0,
-                            lease.own(),
-                            withTenants ? lease.tenant() : ""))));
-    var dropped = withTenants ? List.<TenantRow>of() : rows.tenants();
-    dropped.forEach(row -> batch.delete(TenantRows.key(row.getTenant().getName())));
-    if (!dropped.isEmpty()) {
-      LOG.warnf(
-          "the %d tenants of the snapshot lose their limits, which need cluster format 3; their keys and users stay",
-          dropped.size());
-    }
+                        new Lease(lease.id(), lease.ttl(), 0, lease.own(), lease.tenant()))));
   }
 
   private static RuntimeException unusable(Path file, RocksDBException e) {
@@ -254,33 +240,21 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
         journal);
   }
 
-  /** An earlier format is asked for in order to go back to a release that knows no skips. */
   private Meta skipped(Meta meta, Provenance provenance, NewCluster cluster) {
     if (provenance.hasRole()) {
       return meta;
     }
-    var next =
-        bump == RevisionBump.AUTO
-            ? RevisionBump.skipped(meta, provenance.getHighestRevision(), cluster.nowMillis())
-            : RevisionBump.bumped(meta, bump);
-    boolean downgrade =
-        cluster.clusterFormat() != 0 && cluster.clusterFormat() < Feature.NEWEST_CLUSTER_FORMAT;
-    return downgrade && next.journal().getSkipsCount() > 0
-        ? RevisionBump.compacted(next, next.revision())
-        : next;
+    return bump == RevisionBump.AUTO
+        ? RevisionBump.skipped(meta, provenance.getHighestRevision(), cluster.nowMillis())
+        : RevisionBump.bumped(meta, bump);
   }
 
   /** The destination of the backup has a primary, so the cluster goes on in that one's timeline. */
   private JournalState journalOfStandby(
       Meta meta, NewCluster cluster, Provenance provenance, RowBatch batch) {
-    if (cluster.clusterFormat() != 0 && !Feature.STANDBY.isIn(cluster.clusterFormat())) {
-      throw new BadSnapshotFileException(
-          file
-              + " is for a standby, which needs cluster format 4; restore it with --copy for an earlier format");
-    }
     LOG.warn(
         "the backup destination of this snapshot has a primary, so this cluster takes no writes; kelvin standby status says what to do");
-    return journal(meta, cluster, Feature.NEWEST_CLUSTER_FORMAT, batch).toBuilder()
+    return journal(meta, cluster, batch).toBuilder()
         .setSequence(provenance.getSequence())
         .setLastMark(meta.journal().getLastMark())
         .setStandby(provenance.getRole())
@@ -288,28 +262,18 @@ public record Restoration(Path file, long bump, boolean markCompacted) {
   }
 
   /** Of the old cluster's journal, only the times, authors and skips of its revisions stay. */
-  private static JournalState journal(
-      Meta meta, NewCluster cluster, int wantedFormat, RowBatch batch) {
+  private static JournalState journal(Meta meta, NewCluster cluster, RowBatch batch) {
     var old = meta.journal();
     if (Journals.isOn(old)) {
       batch.deleteAll(RowFormat.JOURNAL);
       batch.deleteAll(RowFormat.STAGED);
     }
-    int inherited =
-        meta.cluster().id() == 0 ? Feature.NEWEST_CLUSTER_FORMAT : Journals.clusterFormat(old);
-    int format = wantedFormat == 0 ? inherited : wantedFormat;
-    var journal = JournalState.newBuilder().addAllSkips(old.getSkipsList());
-    if (Journals.hasAuthors(old) && !Feature.AUTHORS.isIn(format)) {
-      batch.deleteAll(RowFormat.AUTHOR);
-    }
-    if (!Feature.JOURNAL.isIn(format)) {
-      batch.deleteAll(RowFormat.TIME);
-      return journal.build();
-    }
-    journal
-        .setClusterFormat(format)
-        .setCompactsForSpace(cluster.compactsForSpace())
-        .setFirstRevision(old.hasLastMark() ? old.getFirstRevision() : meta.revision());
+    var journal =
+        JournalState.newBuilder()
+            .addAllSkips(old.getSkipsList())
+            .setClusterFormat(Feature.NEWEST_CLUSTER_FORMAT)
+            .setCompactsForSpace(cluster.compactsForSpace())
+            .setFirstRevision(old.hasLastMark() ? old.getFirstRevision() : meta.revision());
     journal
         .getLastMarkBuilder()
         .getPositionBuilder()

@@ -62,7 +62,7 @@ class EtcdSnapshotsTest {
     var directory = FileStoreDirectory.open(Files.createTempDirectory(dir, "store"));
     var first = new Member(1, "n1", List.of(), List.of(), false, 1, 1);
     new Restoration(file, 0, false)
-        .restore(directory, CONFIG, new NewCluster(new MemberChange.Found(7, first), 1));
+        .restore(directory, CONFIG, new NewCluster(new MemberChange.Found(7, first)));
     return Store.open(directory, CONFIG);
   }
 

@@ -84,7 +84,7 @@ class HalfIndexedFileTest {
     var founded = FileStoreDirectory.open(directory.resolve("founded"));
     var result =
         new Restoration(file(published, forEtcd), 100, true)
-            .restore(founded, CONFIG, new NewCluster(new MemberChange.Found(9, MEMBER), 0));
+            .restore(founded, CONFIG, new NewCluster(new MemberChange.Found(9, MEMBER)));
 
     assertEquals(KEYS, result.header().keys());
     try (var store = Store.open(founded, CONFIG)) {

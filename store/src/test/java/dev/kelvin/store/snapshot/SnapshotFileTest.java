@@ -214,7 +214,7 @@ class SnapshotFileTest {
       file = file("s.db", snapshot(store));
     }
     var directory = FileStoreDirectory.open(dir.resolve("new"));
-    new Restoration(file, 0, false).restore(directory, CONFIG, new NewCluster(FIRST, 1));
+    new Restoration(file, 0, false).restore(directory, CONFIG, new NewCluster(FIRST));
     try (var store = Store.open(directory, CONFIG)) {
       assertEquals(2, left("new").size(), left("new").toString());
       assertEquals(Restoration.FOUNDED, store.applied());
@@ -243,7 +243,7 @@ class SnapshotFileTest {
       file = file("s.db", snapshot(store));
     }
     var directory = FileStoreDirectory.open(dir.resolve("new"));
-    new Restoration(file, 1_000_000, true).restore(directory, CONFIG, new NewCluster(FIRST, 1));
+    new Restoration(file, 1_000_000, true).restore(directory, CONFIG, new NewCluster(FIRST));
     try (var store = Store.open(directory, CONFIG)) {
       long now = revision + 1_000_000;
       assertEquals(now, store.revision());
@@ -281,7 +281,7 @@ class SnapshotFileTest {
     var directory = FileStoreDirectory.open(dir.resolve("new"));
     assertThrows(
         BadSnapshotFileException.class,
-        () -> damaged.restore(directory, CONFIG, new NewCluster(FIRST, 1)));
+        () -> damaged.restore(directory, CONFIG, new NewCluster(FIRST)));
     assertEquals(Set.of("live", "1"), left("new"));
     try (var store = Store.open(directory, CONFIG)) {
       assertEquals(Position.START, store.applied());

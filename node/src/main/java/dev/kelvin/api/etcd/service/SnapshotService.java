@@ -217,15 +217,15 @@ public final class SnapshotService implements AutoCloseable {
     private SnapshotExport export() {
       return node.member()
           .map(LocalMember::reader)
-          .map(reader -> reader.export(format(reader), System.currentTimeMillis(), node.version()))
+          .map(reader -> reader.export(format(), System.currentTimeMillis(), node.version()))
           .orElse(null);
     }
 
-    private SnapshotExport.Format format(Reader reader) {
+    private SnapshotExport.Format format() {
       if (withDigest) {
         return SnapshotExport.Format.NATIVE_WITH_DIGEST;
       }
-      return isNative || !Journals.isOn(reader.journal())
+      return isNative
           ? SnapshotExport.Format.NATIVE
           : SnapshotExport.Format.ETCD;
     }
