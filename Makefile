@@ -18,7 +18,7 @@ NODE_TESTS = $(RUN_TESTS) -pl integration -am test-compile -Dmaven.main.skip -Dp
 E2E_TESTS = $(RUN_TESTS) -Pe2e -pl e2e -am verify -Dtest=none $(E2E_OPTIONS)
 ALL_TAGS = '-Dkelvin.test.tags=any() | none()'
 # Long tests that test-slow and e2e leave out. The groups have them, and so has `make soak`.
-TURNS = turn-perf turn-heap turn-0.1.0 turn-0.2.0 turn-0.3.0 turn-0.4.0 turn-operator-faults turn-many-clusters turn-api-server
+TURNS = turn-perf turn-heap turn-operator-faults turn-many-clusters turn-api-server
 
 # Simulation: how many fresh seeds, or the one to replay.
 SEEDS ?= 1000
@@ -109,11 +109,7 @@ soak: sim chaos differential fuzz $(TURNS) ## runs sim, chaos, differential, fuz
 
 turn-perf: TURN = -Dit.test='EtcdctlToolsIT\#theSmallLoadOfCheckPerfPasses'
 turn-heap: TURN = -Dit.test='FullMemoryIT\#allKindsOfClientsFillANodeWithAGivenHeap'
-turn-0.1.0: TURN = -Dit.test=RollingUpgrade -Dkelvin.upgrade.from=8a728fc
-turn-0.2.0: TURN = -Dit.test=RollingUpgrade -Dkelvin.upgrade.from=577604eb
-turn-0.3.0: TURN = -Dit.test=RollingUpgrade -Dkelvin.upgrade.from=4eead354
-turn-0.4.0: TURN = -Dit.test=RollingUpgrade -Dkelvin.upgrade.from=6941ef5d
-turn-perf turn-heap turn-0.1.0 turn-0.2.0 turn-0.3.0 turn-0.4.0: jdk
+turn-perf turn-heap: jdk
 	$(BUILD) -pl integration -am
 	$(NODE_TESTS) $(ALL_TAGS) $(TURN)
 

@@ -12,9 +12,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public enum Feature {
   USERS(1, 2, 2),
-  CLUSTER_SECRET(1, 3, 0),
   JOURNAL(2, 4, 4),
-  SECOND_LEARNER(1, 5, 0),
   AUTHORS(3, 6, 8),
   TENANTS(3, 6, 0),
   /**
@@ -84,7 +82,6 @@ public enum Feature {
         .max()
         .orElse(1);
   }
-
 
   private static IntStream all(ToIntFunction<Feature> number) {
     return Arrays.stream(values()).mapToInt(number);

@@ -88,7 +88,7 @@ public final class Snapshots {
         if (e.code() != ServerException.UNIMPLEMENTED || !method.equals(NATIVE)) {
           throw e;
         }
-        // This is etcd, or an earlier release.
+        // This is etcd.
         method = Method.SNAPSHOT;
         failed--;
       } catch (Lost e) {

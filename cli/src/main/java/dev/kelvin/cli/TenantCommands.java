@@ -90,7 +90,7 @@ final class TenantCommands {
 
   private TenantCommands() {}
 
-  /** Returns the tenants that the user may see. An earlier release has none. */
+  /** Returns the tenants that the user may see. etcd has none. */
   static List<TenantUsage> visible(Session session) {
     try {
       return session
@@ -154,9 +154,6 @@ final class TenantCommands {
       throws IOException {
     session.call(new Method<>(SERVICE + method, TenantChanged.parser(), false, true), tenant, LACK);
     session.println(session.json() ? "{}" : "Tenant " + tenant.getName() + " " + done);
-    if (tenant.getMaxReadBytesPerSecond() > 0) {
-      checkReadLimit(tenant, session);
-    }
     boolean needsUsers =
         tenant.getMaxWriteBytesPerSecond() > 0
             || tenant.getMaxReadBytesPerSecond() > 0
@@ -173,20 +170,6 @@ final class TenantCommands {
     return Exit.OK;
   }
 
-  /** A node of an earlier release takes the request, and ignores this limit. */
-  private static void checkReadLimit(Tenant tenant, Session session) throws IOException {
-    if (visible(session).stream()
-        .map(TenantUsage::getTenant)
-        .anyMatch(
-            stored ->
-                stored.getName().equals(tenant.getName())
-                    && stored.getMaxReadBytesPerSecond() != tenant.getMaxReadBytesPerSecond())) {
-      session.out().flush();
-      throw new FailedException(
-          Exit.FAILURE,
-          "--max-read-rate was not set, because the node's release has no read limits; upgrade all members, and use tenant set");
-    }
-  }
 
   private static int list(Given given, Session session) throws IOException {
     var tenants = session.call(LIST, TenantListRequest.getDefaultInstance(), LACK).getTenantsList();

@@ -117,10 +117,7 @@ public final class Given {
   private void add(Named named, String value) {
     var option = named.option();
     if (value == null && !option.isFlag()) {
-      throw new UsageException(
-          named.name() + " needs a value: " + option.parameter(),
-          "Missing required parameter for option '%s' (%s)"
-              .formatted(named.name(), option.parameter()));
+      throw new UsageException(named.name() + " needs a value: " + option.parameter());
     }
     var text = value == null ? "true" : value;
     var allowed = option.values();
@@ -145,9 +142,7 @@ public final class Given {
     var named = command.parameters();
     if (parameters.size() < command.least()) {
       var missing = String.join(" ", named.subList(parameters.size(), named.size()));
-      throw new UsageException(
-          command.name() + " needs " + missing,
-          "Missing required parameter: '" + missing.replace("...", "") + "'");
+      throw new UsageException(command.name() + " needs " + missing);
     }
     if (parameters.size() > named.size() && !command.isRepeatable()) {
       var unexpected = command.secret() ? "" : " " + parameters.get(named.size());
@@ -156,8 +151,7 @@ public final class Given {
               + unexpected
               + ": "
               + command.name()
-              + (named.isEmpty() ? " takes none" : " takes " + String.join(" ", named)),
-          "unknown argument" + unexpected + ", see kelvin --help");
+              + (named.isEmpty() ? " takes none" : " takes " + String.join(" ", named)));
     }
   }
 

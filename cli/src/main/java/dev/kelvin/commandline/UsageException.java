@@ -4,23 +4,7 @@ package dev.kelvin.commandline;
 public class UsageException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  private final String nodeMessage;
-
   public UsageException(String message) {
-    this(message, message);
-  }
-
-  UsageException(String message, String nodeMessage) {
     super(message);
-    this.nodeMessage = nodeMessage;
-  }
-
-  /**
-   * The message in the words of {@code kelvin server} and the other commands of the node's program.
-   * They have differed from those of the commands for clients since the first release, and scripts
-   * may match both.
-   */
-  public String nodeMessage() {
-    return nodeMessage;
   }
 }

@@ -252,7 +252,7 @@ final class Cluster {
   /** What the node of a pod tells of itself. */
   String care(String pod) {
     return scenario.kubectl(
-        "exec %s -- env KELVIN_JAVA_OPTS=-Xmx64m kelvin care status".formatted(pod));
+        "exec %s -- env KELVIN_JAVA_OPTS=-Xmx64m kelvin admin status".formatted(pod));
   }
 
   /** The last recovery: its outcome, name, survivor, and the clusters before and after. */

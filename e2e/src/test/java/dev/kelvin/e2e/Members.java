@@ -131,7 +131,7 @@ final class Members implements AutoCloseable {
 
   /** Tells a Kelvin node what to do with itself. */
   private void care(int member, String task) {
-    kelvin(member, "care " + task);
+    kelvin(member, "admin " + task);
   }
 
   /** Runs the command line in the container of a Kelvin node, and returns its output. */

@@ -34,7 +34,7 @@ abstract class UpgradeChecks {
   @Test
   void aClusterGetsTheNewImageUnderLoadUnlessItNamesAVersion() {
     assumeFalse(Kubernetes.given(), "copies the images of the last release into K3s");
-    var released = installRelease() + "/charts/kelvin-cluster";
+    var released = installRelease(RELEASE_COMMIT, RELEASE_TAG) + "/charts/kelvin-cluster";
     SCENARIO.claim("backups");
     helm("demo", released, BACKUP + ",tls.enabled=true,auth.enabled=true");
     helm("pinned", released, "replicas=1,version=" + RELEASE_TAG);
@@ -96,14 +96,11 @@ abstract class UpgradeChecks {
   }
 
   /** Returns the checkout of the release. */
-  private String installRelease() {
+  static String installRelease(String commit, String tag) {
+    var shell = Kubernetes.get().shell();
     var checkout =
-        shell
-            .run("scripts/released %s images".formatted(RELEASE_COMMIT))
-            .lines()
-            .toList()
-            .getLast();
-    Kubernetes.importImages("kelvin/node:%1$s kelvin/operator:%1$s".formatted(RELEASE_TAG));
+        shell.run("scripts/released %s images".formatted(commit)).lines().toList().getLast();
+    Kubernetes.importImages("kelvin/node:%1$s kelvin/operator:%1$s".formatted(tag));
     Kubernetes.get().withoutOperator();
     shell.run(
         "helm install %s '%s/charts/kelvin-operator' --namespace %s --create-namespace --wait"

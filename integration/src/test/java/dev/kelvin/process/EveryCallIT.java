@@ -1,4 +1,5 @@
 package dev.kelvin.process;
+import dev.kelvin.peer.MessageCodec;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -217,8 +218,8 @@ class EveryCallIT {
             .setClusterId(status.getClusterId())
             .setTo(status.getMemberId())
             .setFrom(1)
-            .setMinFormat(1)
-            .setMaxFormat(1);
+            .setMinFormat(MessageCodec.MIN_VERSION)
+            .setMaxFormat(MessageCodec.MAX_VERSION);
     switch (request) {
       case Outgoing.Builder stream -> stream.setHello(hello);
       case SnapshotPart.Builder stream -> stream.getHeadBuilder().setHello(hello);

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.format.Feature;
-import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.etcdserverpb.CompactionRequest;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
@@ -27,26 +26,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Clusters of an earlier release and of this build at once. Not one of {@code *IT}: it builds that
+ * Clusters of the last release and of this build at once. Not one of {@code *IT}: it builds that
  * release from its commit, which takes a while, so {@code make compatibility} runs it.
  */
 class RollingUpgrade {
-  private static final String FIRST = "8a728fc";
-  private static final String SECOND = "577604eb";
-  private static final String THIRD = "4eead354";
-  private static final String FOURTH = "6941ef5d";
-  private static final String LAST = "39d6f011";
   private static final String LEASED = "leased";
   private static final String[] SMALL_LOG = {
     "--log-segment-size", "1MiB", "--log-retention-size", "2MiB"
@@ -54,43 +45,9 @@ class RollingUpgrade {
 
   @TempDir Path dir;
 
-  static Stream<String> releases() {
-    return Stream.of(System.getProperty("kelvin.upgrade.from", LAST).split(","));
-  }
-
-  static Stream<String> releasesWithUsers() {
-    return releases().filter(release -> !release.equals(FIRST));
-  }
-
-  static Stream<String> releasesWithAnEarlierFormat() {
-    return releases().filter(release -> clusterFormat(release) < Feature.NEWEST_CLUSTER_FORMAT);
-  }
-
-  /** Of those that have tenants. */
-  static Stream<String> releasesWithoutReadLimits() {
-    return releases().filter(FOURTH::equals);
-  }
-
-  /** The format of the clusters that a release creates. */
-  private static int clusterFormat(String release) {
-    return Map.of(FIRST, 1, SECOND, 1, THIRD, 2, FOURTH, 3, LAST, 4).get(release);
-  }
-
-  private static Path launcher(String commit) throws Exception {
-    var builds = NodeProcess.KELVIN.resolveSibling("../scripts/released").toString();
-    var build =
-        NodeProcess.command(List.of(builds, commit))
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    var checkout = new String(build.getInputStream().readAllBytes()).strip();
-    assertEquals(0, build.waitFor(), commit + " cannot be built; it said why");
-    return Path.of(checkout, "bin", "kelvin");
-  }
-
-  @ParameterizedTest
-  @MethodSource("releases")
-  void aClusterIsUpgradedAndDowngradedNodeByNodeUnderLoad(String release) throws Exception {
-    var released = launcher(release);
+  @Test
+  void aClusterIsUpgradedAndDowngradedNodeByNodeUnderLoad() throws Exception {
+    var released = Releases.launcher(Releases.LAST);
     try (var cluster = LocalCluster.startDistant(released, dir)) {
       var nodes = cluster.nodes;
       long lease = grant(nodes.getFirst(), 10);
@@ -126,10 +83,9 @@ class RollingUpgrade {
     }
   }
 
-  @ParameterizedTest
-  @MethodSource("releases")
-  void eachReleaseReadsTheSmallAndLargeValuesOfTheOther(String release) throws Exception {
-    var released = launcher(release);
+  @Test
+  void eachReleaseReadsTheSmallAndLargeValuesOfTheOther() throws Exception {
+    var released = Releases.launcher(Releases.LAST);
     var random = new Random(1);
     var written = new TreeMap<String, ByteString>();
     var all = Kv.range("k").toBuilder().setRangeEnd(ByteString.copyFromUtf8("l")).build();
@@ -189,10 +145,9 @@ class RollingUpgrade {
     return revision;
   }
 
-  @ParameterizedTest
-  @MethodSource("releases")
-  void aMemberThatWasAwayGetsItsSnapshotFromTheOtherRelease(String release) throws Exception {
-    var released = launcher(release);
+  @Test
+  void aMemberThatWasAwayGetsItsSnapshotFromTheOtherRelease() throws Exception {
+    var released = Releases.launcher(Releases.LAST);
     try (var cluster = LocalCluster.start(released, dir, SMALL_LOG)) {
       var upgraded = leaderLast(cluster).getFirst();
       catchUpBySnapshot(cluster, upgraded, NodeProcess.KELVIN);
@@ -205,10 +160,9 @@ class RollingUpgrade {
     }
   }
 
-  @ParameterizedTest(allowZeroInvocations = true)
-  @MethodSource("releasesWithUsers")
-  void aLockedClusterTakesTokensAndForwardedChangesAtEveryStep(String release) throws Exception {
-    var released = launcher(release);
+  @Test
+  void aLockedClusterTakesTokensAndForwardedChangesAtEveryStep() throws Exception {
+    var released = Releases.launcher(Releases.LAST);
     try (var cluster = LocalCluster.start(released, dir)) {
       var first = KelvinCommand.of(cluster.nodes.getFirst());
       first.ok("user", "add", "root:secret");
@@ -228,11 +182,6 @@ class RollingUpgrade {
           aUserKeepsItsRights(node, cluster);
         }
       }
-      var status =
-          PeerCredentials.password("root", "secret")
-              .attachTo(cluster.nodes.getFirst().care())
-              .status(StatusRequest.getDefaultInstance());
-      assertEquals(clusterFormat(release), Math.max(1, status.getClusterFormat()));
     }
   }
 
@@ -264,45 +213,35 @@ class RollingUpgrade {
     }
   }
 
-  @ParameterizedTest(allowZeroInvocations = true)
-  @MethodSource("releasesWithAnEarlierFormat")
-  void theFormatIsSwitchedOnlyWhenAllMembersCanFollow(String release) throws Exception {
-    var released = launcher(release);
-    try (var cluster = LocalCluster.start(released, dir);
-        var late = new NodeProcess(dir, "late")) {
-      var first = cluster.nodes.getFirst();
-      var kelvin = KelvinCommand.of(first);
-      var at = "--node=" + first.peerAddress();
-      Kv.put(first, "k", "before");
-      for (var node : cluster.nodes) {
-        var refusal = kelvin.run("admin", "format", "4", at).err();
-        assertTrue(refusal.contains("; upgrade ") || refusal.contains("format, up to "), refusal);
-        node.stop();
-        node.runs(NodeProcess.KELVIN).start().awaitReady();
+  @Test
+  void aClusterOfTheFirstFormatIsRaisedToWhatTheLastReleaseReads() throws Exception {
+    var released = Releases.launcher(Releases.LAST);
+    try (var cluster = LocalCluster.start(released, dir, "--cluster-format=1")) {
+      Kv.put(cluster.nodes.getFirst(), "k", "before");
+      for (var build : List.of(NodeProcess.KELVIN, released)) {
+        for (var node : leaderLast(cluster)) {
+          node.stop();
+          assertEquals("before", Kv.read(node.runs(build).start().awaitReady(), "k"));
+        }
+        for (var node : cluster.nodes) {
+          node.await(
+              "the newest format",
+              Duration.ofSeconds(20),
+              () ->
+                  node.care().status(StatusRequest.getDefaultInstance()).getClusterFormat()
+                      == Feature.NEWEST_CLUSTER_FORMAT);
+        }
+        cluster.awaitEqualHashes();
       }
-      assertEquals(clusterFormat(release) + "\n", kelvin.ok("admin", "format", at));
-      first.await(
-          "the switch",
-          Duration.ofSeconds(20),
-          () -> kelvin.run("admin", "format", "4", at).out().equals("4\n"));
-      assertTrue(kelvin.run("admin", "format", "1", at).err().contains("restore a snapshot"));
-      cluster.awaitEqualHashes();
-      late.runs(released).start("--join=" + first.peerAddress());
-      late.await(
-          "a refusal", Duration.ofSeconds(30), () -> late.output().contains("start a later one"));
-      first.stop();
-      assertEquals(1, first.runs(released).start().awaitExit());
-      assertEquals("before", Kv.read(first.runs(NodeProcess.KELVIN).start().awaitReady(), "k"));
     }
   }
 
   /** This build writes such a deletion in a way of its own. */
-  @ParameterizedTest
-  @MethodSource("releases")
-  void keysThatALargeCommandDeletedStayDeletedAfterADowngrade(String release) throws Exception {
-    var released = launcher(release);
+  @Test
+  void keysThatALargeCommandDeletedStayDeletedAfterADowngrade() throws Exception {
+    var released = Releases.launcher(Releases.LAST);
     try (var node = new NodeProcess(dir, "n1")) {
-      node.start("--bootstrap", "--cluster-format=1").awaitReady();
+      node.start("--bootstrap").awaitReady();
       for (int i = 0; i < 20; i++) {
         // Together the keys are more than one write holds.
         Kv.put(node, "k" + i + "x".repeat(500_000), "deleted");
@@ -333,42 +272,6 @@ class RollingUpgrade {
         "a snapshot", Duration.ofSeconds(60), () -> away.output().contains("took over a snapshot"));
     away.awaitReady();
     cluster.awaitEqualHashes();
-  }
-
-  @ParameterizedTest(allowZeroInvocations = true)
-  @MethodSource("releasesWithoutReadLimits")
-  void aReadLimitWaitsForTheLastMember(String release) throws Exception {
-    try (var cluster = LocalCluster.start(launcher(release), dir)) {
-      var first = Map.of("KELVIN_ENDPOINTS", cluster.nodes.getFirst().clientAddress());
-      var limit = "tenant set shop --max-read-rate 1MiB";
-      InProcessCommand.run(first, 0, "tenant add shop --prefix shop/");
-      InProcessCommand.run(first, 1, limit, "--max-read-rate was not set");
-      for (var node : cluster.nodes) {
-        node.stop();
-        node.runs(NodeProcess.KELVIN).start().awaitReady();
-        InProcessCommand.run(first, 0, "tenant set shop --max-keys 9");
-        if (node != cluster.nodes.getLast()) {
-          InProcessCommand.run(first, 1, limit, "runs a release without read limits");
-          cluster.awaitEqualHashes();
-        }
-      }
-      var node = cluster.nodes.getFirst();
-      node.await(
-          "all members have announced their release",
-          Duration.ofSeconds(20),
-          () ->
-              node.care().status(StatusRequest.getDefaultInstance()).getMembersList().stream()
-                  .allMatch(member -> member.getFormat() == Feature.NEWEST_COMMAND_VERSION));
-      InProcessCommand.run(first, 0, limit);
-      InProcessCommand.run(first, 0, "tenant list", "1.0 MiB/s");
-      try (var late = new NodeProcess(dir, "late")) {
-        late.runs(launcher(release)).start("--join=" + node.peerAddress());
-        late.await(
-            "a refusal", Duration.ofSeconds(30), () -> late.output().contains("start a later one"));
-      }
-      node.stop();
-      assertEquals(1, node.runs(launcher(release)).start().awaitExit());
-    }
   }
 
   private static List<NodeProcess> leaderLast(LocalCluster cluster) {

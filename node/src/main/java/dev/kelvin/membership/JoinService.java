@@ -95,12 +95,10 @@ public final class JoinService {
           "a node that joins must say its incarnation and address");
       return;
     }
-    var state = journal.get();
-    // Members of 0.5.0 admit such a node when they apply its entry, so it is refused here.
     var tooOld =
-        state.getReadLimits() && request.getFormat() < Feature.READ_LIMITS.commandVersion()
-            ? ApiError.FORMAT_TOO_NEW
-            : CommandCodec.admission(request.getFormat(), users.get(), state);
+        request.getFormat() < Feature.OLDEST_COMMAND_VERSION
+            ? ApiError.RELEASE_TOO_OLD
+            : CommandCodec.admission(request.getFormat(), users.get(), journal.get());
     if (tooOld != null) {
       refuse(answer, tooOld);
       return;

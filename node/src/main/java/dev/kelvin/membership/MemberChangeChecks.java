@@ -2,7 +2,6 @@ package dev.kelvin.membership;
 
 import dev.kelvin.config.MembershipRules;
 import dev.kelvin.error.ApiError;
-import dev.kelvin.format.Feature;
 import dev.kelvin.raft.Quorum;
 import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.store.model.ClusterState;
@@ -44,17 +43,11 @@ final class MemberChangeChecks {
     return rules.strict() || ApiError.LEARNER_NOT_READY.equals(refusal) ? refusal : null;
   }
 
-  /**
-   * Gives the addition of a learner the limit of the rules. Earlier releases cannot read that, so
-   * it is done only if the limit matters and no member runs such a release.
-   */
+  /** Gives the addition of a learner the limit of the rules, if that matters. */
   static MemberChange limited(MemberChange change, ClusterState cluster, MembershipRules rules) {
     return change instanceof MemberChange.Add(var member, _)
             && member.learner()
             && !cluster.membership().learners().isEmpty()
-            && member.format() >= Feature.SECOND_LEARNER.commandVersion()
-            && cluster.members().stream()
-                .allMatch(m -> m.format() >= Feature.SECOND_LEARNER.commandVersion())
         ? new MemberChange.Add(member, rules.maxLearners())
         : change;
   }

@@ -82,8 +82,7 @@ final class AcceptedStream implements StreamObserver<Outgoing>, FrameStream {
             .build());
     var running = transport.get();
     if (running != null) {
-      running.met(
-          hello.getFrom(), hello.getPeerUrl(), origin, hello.getReadsAnswers() ? this : null);
+      running.met(hello.getFrom(), hello.getPeerUrl(), origin, this);
     }
   }
 

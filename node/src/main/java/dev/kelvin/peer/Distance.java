@@ -70,7 +70,7 @@ final class Distance {
     }
   }
 
-  /** Returns 0 if the time is not known. Earlier releases send no stamps. */
+  /** Returns 0 if the time is not known. */
   synchronized long roundTripMicros() {
     return samples < MIN_SAMPLES ? 0 : TimeUnit.NANOSECONDS.toMicros(shortestNanos);
   }

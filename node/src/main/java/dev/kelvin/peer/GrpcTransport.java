@@ -217,7 +217,6 @@ public final class GrpcTransport implements Transport, AutoCloseable {
    *
    * @param peerUrl the member's URL; empty if the member does not announce one
    * @param origin the address from which the member connected; null if unknown
-   * @param stream null if the member does not read frames that come back on the stream
    */
   synchronized void met(
       long member, String peerUrl, InetSocketAddress origin, AcceptedStream stream) {
@@ -225,8 +224,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     try {
       address = PeerAddress.parse(peerUrl);
     } catch (IllegalArgumentException e) {
-      // The member runs an older version. It announces no URL and does not read frames that come
-      // back.
+      // The member has no address, and cannot be answered.
       return;
     }
     met.put(member, address);
@@ -238,7 +236,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
       connect();
     }
     var target = targets.get(member);
-    if (stream != null && target != null) {
+    if (target != null) {
       target.link.accepted(stream);
     }
   }

@@ -17,9 +17,4 @@ public record LinkState(long roundTripMicros, int format) {
     return new LinkState(
         Math.max(roundTripMicros, other.roundTripMicros), Math.min(format, other.format));
   }
-
-  /** Whether {@link dev.kelvin.raft.Message.Synced} gets through. */
-  public boolean carriesSynced() {
-    return format >= MessageCodec.SYNCED_VERSION;
-  }
 }

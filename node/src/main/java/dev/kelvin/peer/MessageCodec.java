@@ -39,15 +39,9 @@ import java.util.List;
  */
 public final class MessageCodec {
   /** The formats that this build reads and writes. Two nodes use the newest one that both know. */
-  public static final int MIN_VERSION = 1;
+  public static final int MIN_VERSION = 3;
 
   public static final int MAX_VERSION = 5;
-
-  /** The first format that has {@link Synced}. */
-  static final int SYNCED_VERSION = 2;
-
-  /** The first format that has {@link HeartbeatResponse#persisted}. */
-  private static final int PERSISTED_VERSION = 3;
 
   /** The first format that has {@link ExposureRequest}. */
   private static final int EXPOSURE_VERSION = 4;
@@ -84,6 +78,11 @@ public final class MessageCodec {
   private static final int ENTRY_HEADER = 8 + 1 + 4;
 
   private MessageCodec() {}
+
+  /** The oldest format to accept from a member. 0.4.0 has the same formats as 0.5.0. */
+  static int minVersion(PeerGate gate, long member) {
+    return gate.wasTooOld(member) ? EXPOSURE_VERSION : MIN_VERSION;
+  }
 
   /**
    * Returns an upper bound for the bytes that the message takes in a frame. The result is exact for
@@ -132,7 +131,7 @@ public final class MessageCodec {
     out.u8(version);
     for (var message : messages) {
       if (version >= firstVersionWith(message)) {
-        encode(version, message, out);
+        encode(message, out);
       }
     }
     return out.toByteString();
@@ -140,7 +139,6 @@ public final class MessageCodec {
 
   private static int firstVersionWith(PeerMessage message) {
     return switch (message) {
-      case Consensus(Synced _) -> SYNCED_VERSION;
       case ExposureRequest _, ExposureResponse _ -> EXPOSURE_VERSION;
       case PeerMessage.OfLeases _, PeerMessage.Report _ -> LEASE_VERSION;
       default -> MIN_VERSION;
@@ -153,20 +151,21 @@ public final class MessageCodec {
   public static List<PeerMessage> decode(ByteString frame) {
     var in = new ByteReader(frame);
     int version = in.u8();
-    if (version < MIN_VERSION || version > MAX_VERSION) {
+    // 0.5.0 offers snapshots in format 1, which has the same message for that.
+    if (version < 1 || version > MAX_VERSION) {
       throw new MalformedMessageException(
           "peer message format " + version + ", this build reads up to " + MAX_VERSION);
     }
     var messages = new ArrayList<PeerMessage>();
     while (!in.atEnd()) {
-      messages.add(decode(version, in));
+      messages.add(decode(in));
     }
     return messages;
   }
 
-  private static void encode(int version, PeerMessage message, ByteWriter out) {
+  private static void encode(PeerMessage message, ByteWriter out) {
     switch (message) {
-      case Consensus(var consensus) -> encode(version, consensus, out);
+      case Consensus(var consensus) -> encode(consensus, out);
       case Forward m -> {
         head(out, FORWARD, m.from(), m.to()).i64(m.term()).bool(m.membership());
         longs(m.requests(), out);
@@ -195,7 +194,7 @@ public final class MessageCodec {
     }
   }
 
-  private static void encode(int version, Message message, ByteWriter out) {
+  private static void encode(Message message, ByteWriter out) {
     switch (message) {
       case VoteRequest m ->
           head(out, VOTE_REQUEST, m)
@@ -220,12 +219,8 @@ public final class MessageCodec {
               .i64(m.hintIndex())
               .i64(m.hintTerm());
       case Heartbeat m -> head(out, HEARTBEAT, m).i64(m.commit()).i64(m.round());
-      case HeartbeatResponse m -> {
-        head(out, HEARTBEAT_RESPONSE, m).i64(m.round());
-        if (version >= PERSISTED_VERSION) {
-          out.i64(m.persisted());
-        }
-      }
+      case HeartbeatResponse m ->
+          head(out, HEARTBEAT_RESPONSE, m).i64(m.round()).i64(m.persisted());
       case InstallSnapshot m -> {
         head(out, INSTALL_SNAPSHOT, m).i64(m.snapshot().index()).i64(m.snapshot().term());
         longs(m.snapshot().membership().voters(), out);
@@ -257,7 +252,7 @@ public final class MessageCodec {
     longs(values.stream().mapToLong(Long::longValue).toArray(), out);
   }
 
-  private static PeerMessage decode(int version, ByteReader in) {
+  private static PeerMessage decode(ByteReader in) {
     int type = in.u8();
     long from = in.i64();
     long to = in.i64();
@@ -283,7 +278,7 @@ public final class MessageCodec {
     if (type == FORWARD) {
       return forward(in, from, to, term);
     }
-    return new Consensus(consensus(version, in, type, from, to, term));
+    return new Consensus(consensus(in, type, from, to, term));
   }
 
   private static Forward forward(ByteReader in, long from, long to, long term) {
@@ -296,8 +291,7 @@ public final class MessageCodec {
     return new Forward(from, to, term, membership, requests, commands);
   }
 
-  private static Message consensus(
-      int version, ByteReader in, int type, long from, long to, long term) {
+  private static Message consensus(ByteReader in, int type, long from, long to, long term) {
     return switch (type) {
       case VOTE_REQUEST ->
           new VoteRequest(
@@ -307,13 +301,7 @@ public final class MessageCodec {
       case APPEND_RESPONSE ->
           new AppendResponse(from, to, term, in.bool(), in.i64(), in.i64(), in.i64());
       case HEARTBEAT -> new Heartbeat(from, to, term, in.i64(), in.i64());
-      case HEARTBEAT_RESPONSE ->
-          new HeartbeatResponse(
-              from,
-              to,
-              term,
-              in.i64(),
-              version >= PERSISTED_VERSION ? in.i64() : HeartbeatResponse.UNKNOWN);
+      case HEARTBEAT_RESPONSE -> new HeartbeatResponse(from, to, term, in.i64(), in.i64());
       case INSTALL_SNAPSHOT ->
           new InstallSnapshot(from, to, term, new SnapshotMeta(in.i64(), in.i64(), membership(in)));
       case READ_INDEX_REQUEST -> new ReadIndexRequest(from, to, term, in.i64());

@@ -219,7 +219,11 @@ final class PeerLink {
         },
         new Metadata());
     attempt.request(1);
-    attempt.sendMessage(Outgoing.newBuilder().setHello(delivery.proofs().sign(hello)).build());
+    var present =
+        hello.toBuilder()
+            .setMinFormat(MessageCodec.minVersion(delivery.gate(), hello.getTo()))
+            .build();
+    attempt.sendMessage(Outgoing.newBuilder().setHello(delivery.proofs().sign(present)).build());
   }
 
   private void welcome(ClientCall<Outgoing, Welcome> stream, Welcome message) {

@@ -1,5 +1,6 @@
 package dev.kelvin.peer;
 
+import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.peer.Hello;
 import dev.kelvin.proto.peer.Outgoing;
 import dev.kelvin.proto.peer.PeerGrpc;
@@ -12,15 +13,20 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jboss.logging.Logger;
 
 /**
  * Receives messages and snapshots from other members, over gRPC on the peer port. A subclass
  * handles requests to join.
  */
 public abstract class PeerService extends PeerGrpc.PeerImplBase {
+  private static final Logger LOG = Logger.getLogger("kelvin.member");
+
   /** How long a partial snapshot is kept without a stream. */
   private static final Duration KEEP = Duration.ofSeconds(60);
 
@@ -28,6 +34,9 @@ public abstract class PeerService extends PeerGrpc.PeerImplBase {
   private final Supplier<GrpcTransport> transport;
   private final SnapshotInbox inbox;
   private final PeerMeters meters;
+
+  /** The members whose refusal is in the log. */
+  private final Set<Long> tooOld = ConcurrentHashMap.newKeySet();
 
   /**
    * @param transport returns null while this node is not a member
@@ -70,7 +79,12 @@ public abstract class PeerService extends PeerGrpc.PeerImplBase {
         delivery.gate().refuse(remote, hello.getTo()).or(() -> delivery.proofs().refuse(hello));
     if (reason.isPresent()) {
       refusal = reason.get();
-    } else if (format < Math.max(hello.getMinFormat(), MessageCodec.MIN_VERSION)) {
+    } else if (format < MessageCodec.minVersion(delivery.gate(), hello.getFrom())) {
+      refusal = Status.FAILED_PRECONDITION.withDescription(ApiError.RELEASE_TOO_OLD.text());
+      if (tooOld.add(hello.getFrom())) {
+        LOG.warnf("member %016x is refused: %s", hello.getFrom(), refusal.getDescription());
+      }
+    } else if (format < hello.getMinFormat()) {
       refusal =
           Status.FAILED_PRECONDITION.withDescription(
               "no common peer message format: the sender writes %d to %d, this node reads %d to %d"

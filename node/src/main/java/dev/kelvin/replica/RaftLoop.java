@@ -146,7 +146,7 @@ final class RaftLoop {
     pipeline = Pipeline.over(links);
     reads.limitAsked(pipeline.maxBatches());
     raft.limitReadRounds(pipeline.depth());
-    raft.allowShortcuts(shortcutsAllowed && pipeline.distant() && links.carriesSynced());
+    raft.allowShortcuts(shortcutsAllowed && pipeline.distant());
     meter.shortcuts = raft.takesShortcuts();
   }
 

@@ -22,11 +22,9 @@ import dev.kelvin.datadir.OwnerToken;
 import dev.kelvin.datadir.StartException;
 import dev.kelvin.datadir.Storage;
 import dev.kelvin.error.ApiError;
-import dev.kelvin.format.Feature;
 import dev.kelvin.group.RaftGroup;
 import dev.kelvin.membership.Joiner;
 import dev.kelvin.membership.MemberChanges;
-import dev.kelvin.membership.MemberRegistration;
 import dev.kelvin.membership.PeerAdmission;
 import dev.kelvin.membership.Reconfiguration;
 import dev.kelvin.peer.MemberProofs;
@@ -413,15 +411,9 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
     tasks.offer(() -> directory.deleteDamaged(cluster, _ -> true));
   }
 
-  /**
-   * The part of the key for tokens that no snapshot has; empty while a member would not know it.
-   */
+  /** The part of the key for tokens that no snapshot has. */
   public ByteString tokenSecret() {
-    return group()
-        .filter(
-            group -> MemberRegistration.allHave(group.store().cluster(), Feature.CLUSTER_SECRET))
-        .map(RaftGroup::secret)
-        .orElse(ByteString.EMPTY);
+    return group().map(RaftGroup::secret).orElse(ByteString.EMPTY);
   }
 
   private void noStream(long member, Status why) {

@@ -5,8 +5,6 @@ import dev.kelvin.admin.AdminService;
 import dev.kelvin.auth.PasswordHasher;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.error.ApiError;
-import dev.kelvin.format.Feature;
-import dev.kelvin.membership.MemberRegistration;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerCredentials;
@@ -64,18 +62,10 @@ final class PeerRights {
           case ANYBODY -> Level.EVERYBODY;
           case OBSERVER -> node.guardsPeers() ? Level.OBSERVER : Level.EVERYBODY;
           case MEMBER -> Level.MEMBER;
-          case FORWARDING_MEMBER -> ofMembers();
           case DATA_DIRECTORY -> Level.OWNER;
           case USER, KEYS, LEASES, SAME_USER, SAME_ROLE, ROOT -> Level.ADMINISTRATOR;
         };
     return level == Level.OWNER || isLocked() ? level : Level.EVERYBODY;
-  }
-
-  /** Members of earlier releases cannot show that they are members. */
-  private Level ofMembers() {
-    return MemberRegistration.allHave(node.cluster(), Feature.CLUSTER_SECRET)
-        ? Level.MEMBER
-        : Level.EVERYBODY;
   }
 
   /** Whether a caller has a level, as far as this takes no time to tell. */

@@ -1,4 +1,5 @@
 package dev.kelvin.membership;
+import dev.kelvin.format.Feature;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.Test;
 class JoinServiceTest {
   private final FakeNode node = new FakeNode();
 
+  private int format = Feature.OLDEST_COMMAND_VERSION;
+
   private JoinResponse join(String peerUrl) {
     var response = new CompletableFuture<JoinResponse>();
     new JoinService(
@@ -30,7 +33,7 @@ class JoinServiceTest {
             () -> 0,
             MembershipRules.DEFAULT)
         .join(
-            JoinRequest.newBuilder().setIncarnation(2).addPeerUrls(peerUrl).build(),
+            JoinRequest.newBuilder().setIncarnation(2).setFormat(format).addPeerUrls(peerUrl).build(),
             () -> false,
             JoinResponse.getDefaultInstance(),
             new StreamObserver<>() {
@@ -59,10 +62,10 @@ class JoinServiceTest {
   }
 
   @Test
-  void aNodeThatDoesNotKnowUsersIsRefusedWithoutALogEntry() {
-    node.store.auth = Users.rootAndAnn();
+  void aNodeBeforeTheLastReleaseIsRefusedWithoutALogEntry() {
+    format--;
     var refusal = assertThrows(CompletionException.class, () -> join("http://127.0.0.1:22380"));
-    assertEquals(ApiError.MEMBER_TOO_OLD.text(), Status.fromThrowable(refusal).getDescription());
+    assertEquals(ApiError.RELEASE_TOO_OLD.text(), Status.fromThrowable(refusal).getDescription());
     assertEquals(0, node.replica.proposals.get());
   }
 

@@ -140,6 +140,11 @@ class GrpcTransportTest {
     }
 
     @Override
+    public boolean wasTooOld(long member) {
+      return false;
+    }
+
+    @Override
     public long incarnation() {
       return -member;
     }
@@ -280,7 +285,7 @@ class GrpcTransportTest {
           talks(server, client);
         }
         var links = node.transport.links();
-        assertTrue(links.roundTripMicros() >= 10_000 && links.carriesSynced(), links.toString());
+        assertTrue(links.roundTripMicros() >= 10_000, links.toString());
       }
     }
   }

@@ -39,7 +39,7 @@ class MessageCodecTest {
           new Consensus(new AppendRequest(1, 2, 3, 10, 2, 9, List.of())),
           new Consensus(new AppendResponse(1, 2, 3, false, 10, 7, 2)),
           new Consensus(new Heartbeat(1, 2, 3, 4, 5)),
-          new Consensus(new HeartbeatResponse(1, 2, 3, 5, HeartbeatResponse.UNKNOWN)),
+          new Consensus(new HeartbeatResponse(1, 2, 3, 5, 8)),
           new Consensus(
               new InstallSnapshot(
                   1,
@@ -49,19 +49,13 @@ class MessageCodecTest {
                       100, 3, Membership.of(List.of(1L, 2L), List.of(Long.MIN_VALUE))))),
           new Consensus(new ReadIndexRequest(1, 2, 3, Long.MAX_VALUE)),
           new Consensus(new ReadIndexResponse(1, 2, 3, 77, -1)),
+          new Consensus(new Synced(1, 2, 3, 4)),
           new Consensus(new TimeoutNow(1, 2, 3)),
           new ForwardRefused(1, 2, 3, Reason.CHANGE_PENDING, new long[0]));
 
   @Test
   void everyMessageComesBackAsItWas() {
-    assertEquals(ALL, withoutArrays(MessageCodec.decode(MessageCodec.encode(1, ALL))));
-  }
-
-  @Test
-  void onlyFormat3TellsWhatAFollowerHasWritten() {
-    List<PeerMessage> answer = List.of(new Consensus(new HeartbeatResponse(1, 2, 3, 5, 8)));
-    assertEquals(answer, MessageCodec.decode(MessageCodec.encode(3, answer)));
-    assertEquals(List.of(ALL.get(5)), MessageCodec.decode(MessageCodec.encode(2, answer)));
+    assertEquals(ALL, withoutArrays(MessageCodec.decode(MessageCodec.encode(3, ALL))));
   }
 
   @Test
@@ -120,7 +114,7 @@ class MessageCodecTest {
         new Forward(1, 2, 9, false, new long[] {5, 6}, List.of(new byte[] {1}, new byte[] {}));
 
     List<PeerMessage> messages = List.of(new Consensus(append), forward);
-    var frame = MessageCodec.encode(1, messages);
+    var frame = MessageCodec.encode(3, messages);
     assertEquals(1 + messages.stream().mapToInt(MessageCodec::size).sum(), frame.size());
     var back = MessageCodec.decode(frame);
     var appendBack = (AppendRequest) ((Consensus) back.get(0)).message();
@@ -143,7 +137,7 @@ class MessageCodecTest {
         random.nextBytes(commands.getLast());
       }
       var forward = new Forward(1, 2, 9, false, new long[commands.size()], commands);
-      var back = MessageCodec.decode(MessageCodec.encode(1, List.of(forward, ALL.getFirst())));
+      var back = MessageCodec.decode(MessageCodec.encode(3, List.of(forward, ALL.getFirst())));
       assertArrayEquals(commands.toArray(), ((Forward) back.getFirst()).commands().toArray());
       assertEquals(ALL.getFirst(), back.getLast());
     }
@@ -151,7 +145,7 @@ class MessageCodecTest {
 
   @Test
   void aFrameCutAnywhereIsRefusedAndNeverMisread() {
-    var frame = MessageCodec.encode(1, ALL);
+    var frame = MessageCodec.encode(3, ALL);
     for (int length = 0; length < frame.size(); length++) {
       var cut = frame.substring(0, length);
       try {
@@ -180,10 +174,10 @@ class MessageCodecTest {
   }
 
   @Test
-  void theFirstFormatLeavesOutWhatEarlierReleasesWouldRefuse() {
-    var messages = List.of(new Consensus(new Synced(1, 2, 3, 4)), ALL.getFirst());
-    assertEquals(messages, MessageCodec.decode(MessageCodec.encode(2, messages)));
-    assertEquals(List.of(ALL.getFirst()), MessageCodec.decode(MessageCodec.encode(1, messages)));
+  void aSnapshotCanBeOfferedInTheFirstFormat() {
+    var offer = List.of(ALL.get(6));
+    var frame = ByteString.fromHex("01").concat(MessageCodec.encode(3, offer).substring(1));
+    assertEquals(offer, MessageCodec.decode(frame));
   }
 
   @Test

@@ -77,13 +77,10 @@ public sealed interface Message {
   /**
    * Answers a {@link Heartbeat}.
    *
-   * @param persisted index up to which the sender's log is durable; {@link #UNKNOWN} if its release
-   *     does not tell
+   * @param persisted index up to which the sender's log is durable
    */
   record HeartbeatResponse(long from, long to, long term, long round, long persisted)
-      implements Message {
-    public static final long UNKNOWN = Long.MAX_VALUE;
-  }
+      implements Message {}
 
   /**
    * Tells a follower to install a snapshot. The transport sends it with the snapshot's files, and

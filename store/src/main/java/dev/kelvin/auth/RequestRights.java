@@ -31,7 +31,7 @@ public record RequestRights(AuthState state, Principal client, LeaseKeys leases)
       case LEASES -> state.anyPermission(client);
       case SAME_USER -> client.user().equals(target.get("user")) ? null : state.admin(client);
       case SAME_ROLE -> hasRole(target.get("role")) ? null : state.admin(client);
-      case ROOT, MEMBER, FORWARDING_MEMBER, OBSERVER, DATA_DIRECTORY -> state.admin(client);
+      case ROOT, MEMBER, OBSERVER, DATA_DIRECTORY -> state.admin(client);
     };
   }
 

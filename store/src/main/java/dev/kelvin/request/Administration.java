@@ -1,7 +1,6 @@
 package dev.kelvin.request;
 
 import com.google.protobuf.MessageLite;
-import dev.kelvin.text.Bytes;
 import dev.kelvin.proto.care.ActivityRequest;
 import dev.kelvin.proto.care.AddRequest;
 import dev.kelvin.proto.care.BootstrapRequest;
@@ -15,7 +14,6 @@ import dev.kelvin.proto.care.RemoveRequest;
 import dev.kelvin.proto.care.ResetRootRequest;
 import dev.kelvin.proto.care.SetAsideRequest;
 import dev.kelvin.proto.care.StatusRequest;
-import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.proto.care.TransferRequest;
 import dev.kelvin.proto.care.UpdateRequest;
 import dev.kelvin.proto.console.DecodeRequest;
@@ -38,6 +36,7 @@ import dev.kelvin.proto.standby.StandbyCommand;
 import dev.kelvin.proto.tenant.TenantCommand;
 import dev.kelvin.proto.tenant.TenantListRequest;
 import dev.kelvin.proto.users.AuthCommand;
+import dev.kelvin.text.Bytes;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -69,11 +68,9 @@ public final class Administration {
       case AlarmRequest alarm when alarm.getAction() == AlarmRequest.AlarmAction.GET -> Right.USER;
       case AuthStatusRequest _, PingRequest _ -> Right.ANYBODY;
       case StatusRequest _, AskRequest _ -> Right.OBSERVER;
-      case HashRequest _, ActivityRequest _ -> Right.MEMBER;
-      // An operator of an earlier release needs this one to take an upgrade back.
-      case TransferRequest _ -> Right.FORWARDING_MEMBER;
+      case HashRequest _, ActivityRequest _, TransferRequest _ -> Right.MEMBER;
       case ResetRootRequest _ -> Right.DATA_DIRECTORY;
-      default -> isForwarded(request) ? Right.FORWARDING_MEMBER : Right.ROOT;
+      default -> isForwarded(request) ? Right.MEMBER : Right.ROOT;
     };
   }
 

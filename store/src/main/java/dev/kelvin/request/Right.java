@@ -24,8 +24,6 @@ public enum Right {
   OBSERVER,
   /** On the peer port: to be a member. */
   MEMBER,
-  /** On the peer port: to be a member, if all members are new enough to show that. */
-  FORWARDING_MEMBER,
 
   /** On the peer port: to read the node's data directory. */
   DATA_DIRECTORY

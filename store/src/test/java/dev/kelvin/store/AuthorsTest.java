@@ -313,13 +313,13 @@ class AuthorsTest {
   @Test
   void theSwitchWaitsForAllMembersAndThenKeepsEarlierOnesOut() {
     switchTo(2);
-    var old = new MemberChange.Add(member(2, Feature.SECOND_LEARNER.commandVersion()));
+    var old = new MemberChange.Add(member(2, Feature.AUTHORS.commandVersion() - 1));
     assertInstanceOf(Outcome.MemberDone.class, feed.run(old));
     assertTrue(switchTo(3).toString().contains("(n2) runs a release without cluster format 3"));
     feed.run(new MemberChange.Remove(2));
     switchTo(3);
     assertEquals(
         new Outcome.Failed(ApiError.FORMAT_TOO_NEW),
-        feed.run(new MemberChange.Add(member(3, Feature.SECOND_LEARNER.commandVersion()))));
+        feed.run(new MemberChange.Add(member(3, Feature.AUTHORS.commandVersion() - 1))));
   }
 }

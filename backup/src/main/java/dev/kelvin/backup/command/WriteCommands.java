@@ -12,9 +12,9 @@ import dev.kelvin.backup.restore.TimelineChoice;
 import dev.kelvin.backup.writer.BackupWriter;
 import dev.kelvin.backup.writer.Cluster;
 import dev.kelvin.backup.writer.SnapshotSaver;
-import dev.kelvin.text.Bytes;
 import dev.kelvin.cli.Exit;
 import dev.kelvin.proto.standby.ClusterRole;
+import dev.kelvin.text.Bytes;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 
@@ -27,10 +27,8 @@ final class WriteCommands {
     var repository = context.repository();
     var settings = context.options().settings();
     try (var cluster = new Cluster(context.session().client())) {
-      if (cluster.standing().isPresent()) {
-        var verdict = RecordWatch.of(repository).look(cluster.site());
-        verdict.warning().map(Condition::message).ifPresent(context.output()::note);
-      }
+      var verdict = RecordWatch.of(repository).look(cluster.site());
+      verdict.warning().map(Condition::message).ifPresent(context.output()::note);
       var status = cluster.status();
       if (status.getStandby().getRole() != ClusterRole.PRIMARY) {
         throw new BackupException(

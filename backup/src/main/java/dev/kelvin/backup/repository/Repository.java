@@ -145,7 +145,6 @@ public record Repository(Target target, Codec codec, WorkDirectory work) impleme
   /**
    * Writes what the live cluster has said of a state.
    *
-   * @param state has no digest if its node is of an earlier release
    * @param snapshotChecksum as in {@link DigestObject}
    */
   public DigestObject writeDigest(

@@ -2,23 +2,17 @@ package dev.kelvin.backup.writer;
 
 import static dev.kelvin.store.model.JournalPositions.isBefore;
 
-import com.google.protobuf.ByteString;
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Reason;
 import dev.kelvin.backup.primary.Site;
 import dev.kelvin.backup.primary.Standing;
 import dev.kelvin.backup.repository.Timeline;
-import dev.kelvin.text.Bytes;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.Exchange;
 import dev.kelvin.client.HistoryMethods;
-import dev.kelvin.client.Method;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.error.FileErrors;
-import dev.kelvin.format.Feature;
-import dev.kelvin.proto.etcdserverpb.RangeRequest;
-import dev.kelvin.proto.etcdserverpb.SnapshotRequest;
 import dev.kelvin.proto.history.ChangesRequest;
 import dev.kelvin.proto.history.ChangesResponse;
 import dev.kelvin.proto.history.DigestRequest;
@@ -30,8 +24,8 @@ import dev.kelvin.proto.history.Mark;
 import dev.kelvin.proto.history.NativeSnapshotRequest;
 import dev.kelvin.proto.history.RevisionAtRequest;
 import dev.kelvin.proto.history.SnapshotPart;
-import dev.kelvin.store.model.JournalPositions;
 import dev.kelvin.store.snapshot.SnapshotFile;
+import dev.kelvin.text.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,13 +37,7 @@ import org.jspecify.annotations.Nullable;
 /** The calls that a backup makes to a cluster. Not thread-safe. */
 @NullMarked
 public final class Cluster implements AutoCloseable {
-  /** The format in the status of a node whose release has no service History. */
-  private static final int EARLIER_RELEASE = 0;
-
   private static final int SNAPSHOT_TRIES = 5;
-
-  private static final Method<SnapshotRequest, SnapshotPart> EARLIER_SNAPSHOT =
-      new Method<>(Method.SNAPSHOT.path(), SnapshotPart.parser(), true, false);
 
   private final Client client;
   private long snapshotsReceived;
@@ -69,30 +57,8 @@ public final class Cluster implements AutoCloseable {
   }
 
   public HistoryStatus status() {
-    try {
-      return client.call(HistoryMethods.STATUS, HistoryStatusRequest.getDefaultInstance());
-    } catch (ServerException e) {
-      if (e.code() != ServerException.UNIMPLEMENTED) {
-        throw e;
-      }
-      var anyKey =
-          RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).setCountOnly(true);
-      var header = client.call(Method.RANGE, anyKey.build()).getHeader();
-      return earlierStatus(header.getClusterId(), header.getRevision(), System.currentTimeMillis());
-    }
+    return client.call(HistoryMethods.STATUS, HistoryStatusRequest.getDefaultInstance());
   }
-
-  private static HistoryStatus earlierStatus(long clusterId, long revision, long timeMillis) {
-    return HistoryStatus.newBuilder()
-        .setClusterId(clusterId)
-        .setClusterFormat(EARLIER_RELEASE)
-        .setNow(
-            Mark.newBuilder()
-                .setPosition(JournalPositions.of(revision, 0, 0))
-                .setTimeMillis(timeMillis))
-        .build();
-  }
-
 
   /**
    * Refuses a cluster that was started from old copies of its disks. It has the same ID, and
@@ -115,17 +81,11 @@ public final class Cluster implements AutoCloseable {
     }
   }
 
-  /** Returns empty if the node is of an earlier release. */
   Optional<HistoryStatus> digest() throws IOException {
     // Unlike a call, this has no time limit while the node reads its store.
     try (var exchange =
         client.open(HistoryMethods.DIGEST, DigestRequest.getDefaultInstance(), true)) {
       return Optional.ofNullable(exchange.next());
-    } catch (ServerException e) {
-      if (e.code() == ServerException.UNIMPLEMENTED) {
-        return Optional.empty();
-      }
-      throw e;
     }
   }
 
@@ -146,16 +106,8 @@ public final class Cluster implements AutoCloseable {
     return Site.of(client);
   }
 
-  /** Returns empty if the node is of a release without standbys. */
-  public Optional<Standing> standing() {
-    try {
-      return Optional.of(Standing.of(client));
-    } catch (ServerException e) {
-      if (e.code() == ServerException.UNIMPLEMENTED) {
-        return Optional.empty();
-      }
-      throw e;
-    }
+  public Standing standing() {
+    return Standing.of(client);
   }
 
   JournalPosition hold(HoldRequest request) {
@@ -202,12 +154,10 @@ public final class Cluster implements AutoCloseable {
     progress.accept("Waiting while the member reads all keys for its digest");
     try (var out = Files.newOutputStream(file);
         var exchange =
-            least.getClusterFormat() == EARLIER_RELEASE
-                ? client.open(EARLIER_SNAPSHOT, SnapshotRequest.getDefaultInstance(), true)
-                : client.open(
-                    HistoryMethods.SNAPSHOT,
-                    NativeSnapshotRequest.newBuilder().setDigest(true).build(),
-                    true)) {
+            client.open(
+                HistoryMethods.SNAPSHOT,
+                NativeSnapshotRequest.newBuilder().setDigest(true).build(),
+                true)) {
       for (var part = next(exchange); part != null; part = next(exchange)) {
         receivedMillis = receivedMillis == 0 ? System.currentTimeMillis() : receivedMillis;
         if (part.hasStatus()) {
@@ -220,9 +170,9 @@ public final class Cluster implements AutoCloseable {
     }
     snapshotsReceived++;
     progress.accept("Checking the snapshot");
-    var header = SnapshotFile.check(file).header();
+    SnapshotFile.check(file);
     if (state == null) {
-      state = earlierStatus(header.cluster(), header.revision(), header.savedAt());
+      throw noSnapshot("has sent no status with it");
     }
     if (isBefore(state.getNow().getPosition(), least.getNow().getPosition())) {
       throw noSnapshot("is behind the leader");

@@ -47,12 +47,8 @@ final class RoleWatch {
   RecordWatch.Duty duty(Cluster cluster) throws IOException {
     boolean answered = false;
     try {
-      var standing = cluster.standing();
+      var now = cluster.standing();
       answered = true;
-      if (standing.isEmpty()) {
-        return RecordWatch.Duty.STORE;
-      }
-      var now = standing.get();
       if (!now.hasOwnChanges()) {
         return RecordWatch.Duty.REST;
       }

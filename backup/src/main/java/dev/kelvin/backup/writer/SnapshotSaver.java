@@ -10,10 +10,9 @@ import dev.kelvin.backup.repository.Extent;
 import dev.kelvin.backup.repository.Marks;
 import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.backup.repository.Timeline;
-import dev.kelvin.text.Bytes;
-import dev.kelvin.format.Feature;
 import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.proto.history.Mark;
+import dev.kelvin.text.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -49,7 +48,7 @@ public record SnapshotSaver(Repository repository, Cluster cluster, Consumer<Str
       var state = dated.build();
       var id = Timeline.idOf(state.getClusterId());
       // An earlier release may have restored a cluster that has backups, without a trace.
-      if (state.hasDigest() && (timeline.objects().isEmpty() || state.hasProvenance())) {
+      if (timeline.objects().isEmpty() || state.hasProvenance()) {
         Descent.of(state).write(repository, id);
       }
       var total = Bytes.size(Files.size(file.path()));
@@ -77,9 +76,9 @@ public record SnapshotSaver(Repository repository, Cluster cluster, Consumer<Str
   private long date(Cluster.Download download) {
     var state = download.state();
     long clusterMillis =
-Math.max(
-                state.getLastMarkTimeMillis(),
-                firstMarkMillis(state.getNow().getPosition().getRevision()));
+        Math.max(
+            state.getLastMarkTimeMillis(),
+            firstMarkMillis(state.getNow().getPosition().getRevision()));
     if (Marks.isFuture(clusterMillis)) {
       warnings.accept(
           "the cluster has dated its last write %s, in the future; check the clocks of the nodes and of this machine"

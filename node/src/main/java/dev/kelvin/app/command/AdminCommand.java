@@ -19,7 +19,6 @@ import dev.kelvin.datadir.Ids;
 import dev.kelvin.datadir.MemberFolder;
 import dev.kelvin.datadir.OwnerToken;
 import dev.kelvin.error.FileErrors;
-import dev.kelvin.format.Feature;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerChannels;
 import dev.kelvin.peer.PeerClocks;
@@ -41,7 +40,6 @@ import dev.kelvin.proto.care.SetAsideRequest;
 import dev.kelvin.proto.care.State;
 import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.care.StatusResponse;
-import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.proto.care.TransferRequest;
 import dev.kelvin.proto.standby.ClusterRole;
 import dev.kelvin.store.snapshot.RevisionBump;
@@ -121,10 +119,9 @@ final class AdminCommand {
     }
   }
 
-  /** The command had the name {@code care} in the first release. */
   static final Command<Action> COMMAND =
       new Command<>(
-          List.of("admin", "care"),
+          List.of("admin"),
           List.of(),
           List.of("Manages a member, or the cluster through it."),
           List.of(),
@@ -307,13 +304,8 @@ final class AdminCommand {
     return status;
   }
 
-
   private StatusResponse recover(CareBlockingStub node, long member, long bump) {
     var found = status(node);
-    if (bump > found.getMaxRecoveryBump()) {
-      throw new UsageException(
-          "the node's version has no " + BUMP.name() + "; upgrade it, or leave the option out");
-    }
     var request =
         RecoverRequest.newBuilder()
             .setMemberId(member)

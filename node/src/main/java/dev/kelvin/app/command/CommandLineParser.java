@@ -59,7 +59,7 @@ public final class CommandLineParser {
       console.say(e.getMessage());
       return ParsedCommandLine.exit(Exit.FAILURE);
     } catch (UsageException e) {
-      console.say(e.nodeMessage());
+      console.say(e.getMessage());
       return ParsedCommandLine.exit(Exit.USAGE);
     }
   }

@@ -82,16 +82,14 @@ class CommandLineTest {
   })
   void aMissingParameterIsNamed(String command, String parameter) {
     parse(command.split(" "));
-    assertTrue(
-        err.toString().startsWith("kelvin: Missing required parameter: '" + parameter),
-        err.toString());
+    assertTrue(err.toString().contains(" needs " + parameter), err.toString());
   }
 
   @Test
   void aMemberThatIsNoIdIsRefused() {
     assertRefused(
         "zzz is no member ID; it is up to 16 hex digits, as in the status",
-        "care",
+        "admin",
         "remove",
         "zzz");
   }
@@ -242,7 +240,7 @@ class CommandLineTest {
     var options = server("@" + Files.writeString(directory.resolve("arguments"), text));
     assertEquals("n1", options.name());
     assertTrue(options.bootstrap());
-    assertRefused("unknown argument @nowhere, see kelvin --help", "server", "@nowhere");
+    assertRefused("unexpected argument @nowhere: server takes none", "server", "@nowhere");
   }
 
   @Test
@@ -330,8 +328,8 @@ class CommandLineTest {
       value = {
         "--name a --name b | option '--name' (NAME) should be specified only once",
         "--config a --config b | option '--config' (FILE) should be specified only once",
-        "--name | Missing required parameter for option '--name' (NAME)",
-        "stray | unknown argument stray, see kelvin --help"
+        "--name | --name needs a value: NAME",
+        "stray | unexpected argument stray: server takes none"
       })
   void repeatedIncompleteAndUnknownArgumentsAreRefused(String line, String message) {
     assertRefused(

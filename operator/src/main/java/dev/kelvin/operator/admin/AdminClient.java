@@ -17,13 +17,11 @@ import dev.kelvin.proto.care.SetAsideRequest;
 import dev.kelvin.proto.care.Snapshot;
 import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.care.StatusResponse;
-import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.proto.care.TransferRequest;
 import dev.kelvin.tls.ChannelSecurity;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
@@ -31,8 +29,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -155,8 +151,7 @@ public final class AdminClient implements AutoCloseable {
    *
    * @param incarnation incarnation of the node that is meant. By now the address may belong to
    *     another node, which refuses the call.
-   * @param members peer addresses of members. Invalid ones are left out, because the node would
-   *     refuse the call.
+   * @param members peer addresses of members.
    */
   public void join(AdminAddress node, long incarnation, List<String> members)
       throws AdminException {
@@ -165,19 +160,9 @@ public final class AdminClient implements AutoCloseable {
         stub ->
             stub.join(
                 JoinRequest.newBuilder()
-                    .addAllMembers(members.stream().filter(AdminClient::isAddress).toList())
+                    .addAllMembers(members)
                     .setIncarnation(incarnation)
                     .build()));
-  }
-
-  /** Whether a peer address is valid. Earlier versions let a node announce an invalid one. */
-  private static boolean isAddress(String peer) {
-    try {
-      var uri = new URI("http://" + peer);
-      return uri.getHost() != null && uri.getPort() > 0 && uri.getPort() <= 65535;
-    } catch (URISyntaxException e) {
-      return false;
-    }
   }
 
   /** Makes a learner a voter. Any member can be called. */
@@ -225,7 +210,6 @@ public final class AdminClient implements AutoCloseable {
                     .build()));
   }
 
-
   /** Makes a member send its clients away. */
   public void drain(AdminAddress node, long member) throws AdminException {
     call(node, stub -> stub.drain(DrainRequest.newBuilder().setMemberId(member).build()));
@@ -248,11 +232,6 @@ public final class AdminClient implements AutoCloseable {
         node,
         stub -> {
           var status = stub.status(StatusRequest.getDefaultInstance());
-          if (bump.orElse(0L) > status.getMaxRecoveryBump()) {
-            throw Status.FAILED_PRECONDITION
-                .withDescription("this version cannot skip revisions; remove bumpRevision")
-                .asRuntimeException();
-          }
           var request =
               RecoverRequest.newBuilder()
                   .setMemberId(member)

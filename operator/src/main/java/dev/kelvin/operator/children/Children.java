@@ -43,7 +43,7 @@ import java.util.stream.Stream;
  * @param namespace namespace of the operator, from which it calls the nodes; empty if it is unknown
  */
 public record Children(String repository, String version, String namespace) {
-  /** Prefix of every digest. The digests of the first release do not have it. */
+  /** Prefix of every digest. */
   private static final String DIGEST = "2-";
 
   public String image(KvCluster cluster) {
@@ -208,11 +208,6 @@ public record Children(String repository, String version, String namespace) {
   public static List<String> hosts(KvCluster cluster) {
     var extra = Effective.of(cluster).tls().map(Tls::extraNames).orElse(List.of());
     return Stream.concat(names(cluster).hosts().stream(), extra.stream()).toList();
-  }
-
-  /** Whether a digest has the present form. A digest of the first release does not. */
-  public static boolean isComparable(String digest) {
-    return digest.startsWith(DIGEST);
   }
 
   /** A digest that is the same for the same content in every process. */

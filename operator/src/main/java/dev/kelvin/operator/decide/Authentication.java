@@ -32,9 +32,6 @@ final class Authentication implements Concern {
   /** The reason of conditions while the operator cannot log in. */
   static final String LOGIN_REFUSED = "LoginRefused";
 
-  /** Log entries of this format can contain users. */
-  private static final int FORMAT = 2;
-
   /** Writes the Secrets for applications. They are needed before the cluster is there. */
   static final Concern SECRETS =
       view ->
@@ -49,9 +46,7 @@ final class Authentication implements Concern {
 
   @Override
   public Optional<Step> next(View view) {
-    return outdated(view).isPresent()
-        ? Optional.empty()
-        : steps(view).filter(step -> !view.waitsAsRefused(step)).findFirst();
+    return steps(view).filter(step -> !view.waitsAsRefused(step)).findFirst();
   }
 
   /** Whether the first member of a cluster has yet to get the users that it can get. */
@@ -78,15 +73,6 @@ final class Authentication implements Concern {
             PASSWORD_MISSING,
             "the cluster is founded when root's password is in the Secret %s",
             auth.rootSecret());
-  }
-
-  /** A pod whose node knows no users, although the spec declares some. */
-  private static Optional<Pod> outdated(View view) {
-    return view.facts().auth().declared().isEmpty()
-        ? Optional.empty()
-        : view.facts().pods().stream()
-            .filter(p -> p.node().filter(n -> view.isOurs(n) && n.format() < FORMAT).isPresent())
-            .findFirst();
   }
 
   /** All steps that are needed, in order. If one is refused, the others can continue. */
@@ -203,14 +189,6 @@ final class Authentication implements Concern {
     var auth = view.facts().auth();
     if (!isManaged(view)) {
       return Optional.empty();
-    }
-    var old = outdated(view);
-    if (old.isPresent()) {
-      return View.wait(
-          "MembersOutdated",
-          "%s runs version %s, which knows no users: spec.auth has to wait until the cluster has a later version",
-          view.pod(old.get().ordinal()),
-          old.get().node().orElseThrow().version());
     }
     if (auth.present().isEmpty()) {
       return View.wait(

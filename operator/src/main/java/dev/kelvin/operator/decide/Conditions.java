@@ -31,6 +31,7 @@ final class Conditions {
           Volumes.TOO_MUCH_DATA,
           Volumes.ALTERED,
           Repair.DAMAGED,
+          OldRelease.REASON,
           UnusedSnapshot.REASON,
           Migrating.CUTOVER_FAILED,
           Migrating.STOPPED,

@@ -15,6 +15,7 @@ import java.util.Optional;
  * <ol>
  *   <li>{@link Adoption}: adopts a cluster that was founded earlier.
  *   <li>{@link Certification}: makes and renews the certificates if the spec asks for TLS.
+ *   <li>{@link OldRelease}: waits while a member is too old for a rolling update.
  *   <li>{@link Children}: creates the StatefulSet, with a pod for every member.
  *   <li>{@link Authentication#SECRETS}: writes the Secrets for applications.
  *   <li>{@link Hibernation}: stops the remaining pods of a hibernating cluster, or wakes it.
@@ -45,7 +46,7 @@ import java.util.Optional;
  *   <li>{@link Readiness}: waits until every pod is ready.
  *   <li>{@link Volumes#OWNED}: waits until the owners of the volume claims match the spec.
  *   <li>{@link Certification#MISSING}: waits for the certificates if there are none.
- *   <li>{@link Authentication#MISSING}: waits for passwords, and for nodes that know users.
+ *   <li>{@link Authentication#MISSING}: waits for passwords.
  *   <li>{@link Children#OTHERS}: waits until all other child objects are written.
  *   <li>{@link Migrating#UNFINISHED}: waits for the cutover.
  *   <li>{@link Switching#UNFINISHED}: waits until the cluster has the role in the spec.
@@ -61,6 +62,7 @@ public final class Decide {
       List.of(
           new Adoption(),
           new Certification(),
+          new OldRelease(),
           new Children(),
           Authentication.SECRETS,
           new Hibernation(),

@@ -72,7 +72,7 @@ final class Hibernation implements Concern {
     return Math.max(markedSize(view), size(view));
   }
 
-  private static Optional<Step> keepData(View view) {
+  static Optional<Step> keepData(View view) {
     return view.facts().pods().stream()
         .filter(pod -> view.losesData(pod.ordinal()))
         .findFirst()
@@ -93,7 +93,7 @@ final class Hibernation implements Concern {
   }
 
   /** A pod that does not answer holds up no other, because its machine may be gone. */
-  private static Optional<Step> stopPod(View view) {
+  static Optional<Step> stopPod(View view) {
     int size = size(view);
     var stopping =
         view.facts().pods().stream().filter(p -> p.ordinal() >= size && p.node().isPresent());

@@ -4,7 +4,6 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.operator.admin.AdminAddress;
 import dev.kelvin.operator.admin.AdminException;
 import dev.kelvin.operator.certificates.CertificateFiles;
-import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.decide.Step;
 import dev.kelvin.tls.ClientTls;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -15,7 +14,6 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -50,9 +48,6 @@ public final class Memory {
   private boolean mayHaveTasks = true;
   private AdminAddress mute;
   private Instant rested = Instant.MIN;
-
-  /** The generation of the spec that the first release had finished applying; null if unknown. */
-  private Long asSpecified;
 
   private Instant since;
   private Set<String> created = Set.of();
@@ -193,31 +188,6 @@ public final class Memory {
   /** Whether a client port is left alone, because it did not answer a short time ago. */
   boolean isMute(AdminAddress node, Instant now) {
     return node.equals(mute) && now.isBefore(rested);
-  }
-
-  /**
-   * Whether an operator of the first release had finished applying the present spec. Its digests
-   * cannot be compared, so only the status that it left says this. The answer is kept, because this
-   * operator may replace that status before it can write the StatefulSet. A new process does not
-   * have the answer, and gives the pods a new template.
-   */
-  boolean wasAsSpecified(KvCluster cluster) {
-    var generation = cluster.getMetadata().getGeneration();
-    if (isAsSpecified(cluster)) {
-      asSpecified = generation;
-    }
-    return asSpecified != null && asSpecified.equals(generation);
-  }
-
-  /** The status of the first release had no condition Ready. */
-  private static boolean isAsSpecified(KvCluster cluster) {
-    var status = cluster.getStatus();
-    return status != null
-        && Objects.equals(status.observedGeneration(), cluster.getMetadata().getGeneration())
-        && status.operation() == null
-        && status.conditions() != null
-        && status.conditions().stream()
-            .noneMatch(c -> c.getType().equals("Ready") || "Upkeep".equals(c.getReason()));
   }
 
   /**

@@ -46,8 +46,6 @@ import java.util.stream.Stream;
  * @param statefulSet StatefulSet with the cluster's name; null if there is none
  * @param last the same if it belongs to the cluster, otherwise the last one that did; null if none
  *     was ever seen
- * @param asSpecified whether an operator of the first release had finished applying the present
- *     spec
  * @param pods pods that the cluster's labels select
  * @param claims volume claims with the cluster's labels, and those that its pods use
  * @param uncreated why the StatefulSet's controller cannot create a pod; empty if it can
@@ -62,7 +60,6 @@ public record Observation(
     String image,
     io.fabric8.kubernetes.api.model.apps.StatefulSet statefulSet,
     io.fabric8.kubernetes.api.model.apps.StatefulSet last,
-    boolean asSpecified,
     List<io.fabric8.kubernetes.api.model.Pod> pods,
     List<PersistentVolumeClaim> claims,
     String uncreated,
@@ -97,7 +94,6 @@ public record Observation(
         other,
         statefulSet,
         last,
-        asSpecified,
         pods,
         claims,
         uncreated,
@@ -118,12 +114,7 @@ public record Observation(
   public boolean hasTemplateOf(io.fabric8.kubernetes.api.model.apps.StatefulSet wanted) {
     var digest = annotation(wanted, Names.CHILDREN).orElseThrow();
     var applied = annotation(last, Names.CHILDREN).orElse("");
-    return PodTls.of(last) == PodTls.of(wanted)
-        && (Children.isComparable(applied)
-            ? applied.equals(digest)
-            : presentImage().equals(Optional.of(image))
-                && showsSnapshot(last) == showsSnapshot(wanted)
-                && asSpecified);
+    return PodTls.of(last) == PodTls.of(wanted) && applied.equals(digest);
   }
 
   /**

@@ -151,7 +151,6 @@ public final class Observer {
         children.image(cluster),
         set,
         memory.last(own),
-        memory.wasAsSpecified(cluster),
         pods,
         claims,
         uncreated,

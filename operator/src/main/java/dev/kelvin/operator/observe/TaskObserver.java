@@ -28,8 +28,6 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientException;
-import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,7 +37,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -124,33 +121,29 @@ final class TaskObserver {
         cluster,
         image,
         nodes.stream().allMatch(node -> PodTls.of(node) != Mode.OFF) && !nodes.isEmpty(),
-        name -> read.computeIfAbsent(name, _ -> ifAllowed(secrets.withName(name)::get)));
+        name -> read.computeIfAbsent(name, _ -> Optional.ofNullable(secrets.withName(name).get())));
   }
 
   private Map<Task, HasMetadata> present(KvCluster cluster) {
     var names = Children.names(cluster);
     var objects = new ArrayList<HasMetadata>();
-    ifAllowed(
-            () ->
-                client
-                    .apps()
-                    .deployments()
-                    .inNamespace(names.namespace())
-                    .withLabels(names.labels())
-                    .list()
-                    .getItems())
-        .ifPresent(objects::addAll);
-    ifAllowed(
-            () ->
-                client
-                    .batch()
-                    .v1()
-                    .jobs()
-                    .inNamespace(names.namespace())
-                    .withLabels(names.labels())
-                    .list()
-                    .getItems())
-        .ifPresent(objects::addAll);
+    objects.addAll(
+        client
+            .apps()
+            .deployments()
+            .inNamespace(names.namespace())
+            .withLabels(names.labels())
+            .list()
+            .getItems());
+    objects.addAll(
+        client
+            .batch()
+            .v1()
+            .jobs()
+            .inNamespace(names.namespace())
+            .withLabels(names.labels())
+            .list()
+            .getItems());
     Map<Task, HasMetadata> present = new EnumMap<>(Task.class);
     for (var task : Task.values()) {
       objects.stream()
@@ -161,21 +154,6 @@ final class TaskObserver {
           .forEach(object -> present.put(task, object));
     }
     return present;
-  }
-
-  /**
-   * An operator with the rights of an earlier release goes on. The status tells when the start of a
-   * task is refused.
-   */
-  private static <T> Optional<T> ifAllowed(Supplier<T> read) {
-    try {
-      return Optional.ofNullable(read.get());
-    } catch (KubernetesClientException e) {
-      if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
-        throw e;
-      }
-      return Optional.empty();
-    }
   }
 
   private static boolean isCurrent(HasMetadata object, @Nullable TaskObject built) {

@@ -1,6 +1,5 @@
 package dev.kelvin.operator.tenant;
 
-import dev.kelvin.format.Feature;
 import dev.kelvin.operator.admin.AdminException;
 import dev.kelvin.operator.children.Effective;
 import dev.kelvin.operator.crd.KvCluster;
@@ -14,7 +13,6 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.net.HttpURLConnection;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Objects;
 import java.util.Set;
 
 /** Gives or ends the access of single KvTenants, during a round with a cluster that answers. */
@@ -40,7 +38,6 @@ final class Provisioner {
     this.store = store;
     this.now = now;
   }
-
 
   boolean ends(KvTenant tenant) {
     return tenant.isMarkedForDeletion() || admission.denial(tenant).isPresent();
@@ -115,7 +112,6 @@ final class Provisioner {
       store.add(owner, prefix, limits, password);
     }
     store.grant(owner, prefix, password);
-    store.setReadLimit(owner, limits);
     var used = store.usage(owner).orElseThrow();
     var effective = Effective.of(cluster);
     report.ready(

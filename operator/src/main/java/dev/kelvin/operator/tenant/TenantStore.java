@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The tenants of a cluster, during one round. Not thread-safe.
@@ -28,13 +27,10 @@ final class TenantStore {
   private final TenantAccounts accounts;
   private final Map<String, TenantUsage> tenants = new HashMap<>();
 
-  /** Whether the node has stored a read limit; null until one was sent. */
-  private @Nullable Boolean hasReadLimits;
-
   TenantStore(AuthSession session) throws AdminException {
     this.session = session;
     this.accounts = new TenantAccounts(session);
-      list().forEach(usage -> tenants.put(usage.getTenant().getName(), usage));
+    list().forEach(usage -> tenants.put(usage.getTenant().getName(), usage));
   }
 
   private List<TenantUsage> list() throws AdminException {
@@ -90,7 +86,6 @@ final class TenantStore {
     tenants.put(tenant.getName(), TenantUsage.newBuilder().setTenant(tenant).build());
   }
 
-  /** Sets all limits but the one for reads. */
   void setLimits(TenantName owner, String prefix, TenantLimits limits) throws AdminException {
     var wanted = encode(owner, prefix, limits);
     var present = usage(owner).orElseThrow().getTenant();
@@ -98,37 +93,9 @@ final class TenantStore {
     if (!encode(owner, prefix, TenantLimits.NONE).toBuilder()
         .mergeFrom(present)
         .clearFirstRevision()
-        .clearMaxReadBytesPerSecond()
         .build()
         .equals(wanted)) {
       session.callTenants(stub -> stub.set(wanted));
-    }
-  }
-
-  /**
-   * Has a request of its own, which a cluster refuses while it has a member of 0.4.0. Such a member
-   * itself ignores the limit.
-   */
-  void setReadLimit(TenantName owner, TenantLimits limits) throws AdminException, Obstacle {
-    long wanted = TenantLimits.inBytes(limits.readBytesPerSecond());
-    if (usage(owner).orElseThrow().getTenant().getMaxReadBytesPerSecond() == wanted) {
-      return;
-    }
-    var change =
-        Tenant.newBuilder().setName(owner.inCluster()).setMaxReadBytesPerSecond(wanted).build();
-    session.callTenants(stub -> stub.set(change));
-    if (hasReadLimits == null) {
-      hasReadLimits =
-          list().stream()
-              .map(TenantUsage::getTenant)
-              .anyMatch(
-                  stored ->
-                      stored.getName().equals(change.getName())
-                          && stored.getMaxReadBytesPerSecond() == wanted);
-    }
-    if (!hasReadLimits) {
-      throw new Obstacle(
-          Obstacle.Reason.Refused, "limits.readBytesPerSecond needs nodes of 0.5.0 or later");
     }
   }
 
@@ -166,6 +133,7 @@ final class TenantStore {
         .setMaxBytes(TenantLimits.inBytes(limits.bytes()))
         .setMaxKeys(Objects.requireNonNullElse(limits.keys(), 0L))
         .setMaxWriteBytesPerSecond(TenantLimits.inBytes(limits.writeBytesPerSecond()))
+        .setMaxReadBytesPerSecond(TenantLimits.inBytes(limits.readBytesPerSecond()))
         .setMaxLeases(Objects.requireNonNullElse(limits.leases(), 0L))
         .setMaxWatches(Objects.requireNonNullElse(limits.watches(), 0L))
         .build();

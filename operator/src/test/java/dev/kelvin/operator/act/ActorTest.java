@@ -143,7 +143,6 @@ class ActorTest {
             "",
             null,
             null,
-            false,
             List.of(),
             List.of(),
             "",

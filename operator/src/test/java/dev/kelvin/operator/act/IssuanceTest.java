@@ -58,7 +58,6 @@ class IssuanceTest {
         "",
         null,
         null,
-        false,
         List.of(),
         List.of(),
         "",

@@ -76,7 +76,6 @@ class ObjectsTest {
         "kelvin:1.2.3",
         set,
         set,
-        false,
         List.of(pods),
         List.of(),
         "",

@@ -204,16 +204,6 @@ class AuthenticationTest {
   }
 
   @Test
-  void aClusterThatKnowsNoUsersIsUpgradedFirst() {
-    enabled = false;
-    given.format = 1;
-    assertEquals("MembersOutdated", given().waits());
-    assertFalse(given().condition(Type.STALLED).holds());
-    given.outdated(2);
-    assertTrue(given().step() instanceof Step.DeletePod, given().step()::toString);
-  }
-
-  @Test
   void theSecretOfAUserIsWrittenWithoutALeader() {
     outdated = Set.of("app");
     given.lose(0);

@@ -1,5 +1,6 @@
 package dev.kelvin.operator.decide;
 
+import dev.kelvin.format.Feature;
 import dev.kelvin.operator.facts.Answer;
 import dev.kelvin.operator.facts.Auth;
 import dev.kelvin.operator.facts.Backups;
@@ -149,7 +150,7 @@ final class Given {
   Tls tls = Tls.NONE;
   Auth auth = Auth.NONE;
   Optional<Auth.Managed> managed = Optional.empty();
-  int format = 2;
+  int format = Feature.OLDEST_COMMAND_VERSION;
   Backups backups = Backups.NONE;
   Migration.Phase phase = Migration.Phase.NONE;
   Optional<Migration> migration = Optional.empty();

@@ -1,5 +1,6 @@
 package dev.kelvin.operator.model;
 
+import dev.kelvin.format.Feature;
 import dev.kelvin.operator.decide.Agreement;
 import dev.kelvin.operator.decide.Decision;
 import dev.kelvin.operator.decide.Step;
@@ -405,7 +406,7 @@ final class ModelOperator {
         List.of(),
         Optional.empty(),
         "1",
-        2,
+        Feature.NEWEST_COMMAND_VERSION,
         version(pod.certificates),
         List.of(),
         false,
@@ -444,7 +445,7 @@ final class ModelOperator {
         config == null ? List.of() : raft.alarms,
         Optional.of(Duration.ofSeconds(pod.silence)),
         "1",
-        2,
+        Feature.NEWEST_COMMAND_VERSION,
         version(pod.certificates),
         config == null ? List.of() : members(pod, config),
         false,

@@ -125,7 +125,6 @@ class AuthObserverTest {
             "",
             null,
             null,
-            false,
             List.of(),
             List.of(),
             "",

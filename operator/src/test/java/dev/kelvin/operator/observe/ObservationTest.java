@@ -76,7 +76,6 @@ class ObservationTest {
             "kelvin:1.2.3",
             set == null ? null : Serialization.unmarshal(set, StatefulSet.class),
             set == null ? null : Serialization.unmarshal(set, StatefulSet.class),
-            false,
             pods,
             claims,
             "",
@@ -383,7 +382,6 @@ class ObservationTest {
         "kelvin:1.2.3",
         Serialization.unmarshal(set, StatefulSet.class),
         Serialization.unmarshal(set, StatefulSet.class),
-        new Memory().wasAsSpecified(read),
         List.of(),
         List.of(),
         "",
@@ -401,23 +399,6 @@ class ObservationTest {
     var seen = observation(cluster, set);
     return seen.hasTemplateOf(
         CHILDREN.statefulSet(seen.cluster(), seen.image(), new Shape(3, 1 << 30)));
-  }
-
-  @Test
-  void theOperatorAfterTheFirstReleaseLeavesPodsAloneUnlessTheirSpecChanged() {
-    var settled =
-        CLUSTER
-            + """
-            status:
-              observedGeneration: %d
-              conditions: [{type: Progressing, status: "False", reason: %s, message: m}]
-            """;
-    assertTrue(keepsTemplate(settled.formatted(4, "AsSpecified"), SET));
-    assertFalse(keepsTemplate(settled.formatted(3, "AsSpecified"), SET), "the spec changed since");
-    assertFalse(keepsTemplate(settled.formatted(4, "Upkeep"), SET), "it was being applied");
-    assertFalse(keepsTemplate(CLUSTER, SET), "nobody knows");
-    var other = SET.replace("kelvin:1.2.3", "kelvin:1.2.2");
-    assertFalse(keepsTemplate(settled.formatted(4, "AsSpecified"), other), "another version");
   }
 
   @Test

@@ -20,9 +20,6 @@ final class FakeTenants extends TenantsImplBase {
   final Map<String, Tenant> rows = new ConcurrentHashMap<>();
   final NavigableSet<String> keys = new ConcurrentSkipListSet<>();
 
-  /** As a node of 0.4.0. */
-  volatile boolean ignoresReadLimits;
-
   final KVImplBase keyService =
       new KVImplBase() {
         @Override
@@ -45,9 +42,7 @@ final class FakeTenants extends TenantsImplBase {
 
   @Override
   public void set(Tenant tenant, StreamObserver<TenantChanged> to) {
-    var known =
-        ignoresReadLimits ? tenant.toBuilder().clearMaxReadBytesPerSecond().build() : tenant;
-    rows.computeIfPresent(tenant.getName(), (_, row) -> row.toBuilder().mergeFrom(known).build());
+    rows.computeIfPresent(tenant.getName(), (_, row) -> row.toBuilder().mergeFrom(tenant).build());
     answer(to, TenantChanged.getDefaultInstance());
   }
 

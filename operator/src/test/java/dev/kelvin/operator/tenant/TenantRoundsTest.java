@@ -2,7 +2,6 @@ package dev.kelvin.operator.tenant;
 
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -441,18 +440,13 @@ class TenantRoundsTest {
   }
 
   @Test
-  void aReadLimitIsSentOnlyIfItChangesAndWaitsForNodesThatHaveIt() {
+  void aReadLimitIsSentOnlyIfItChanges() {
     orders("limits: {keys: 5}");
-    assertFalse(row().hasMaxReadBytesPerSecond());
+    assertEquals(0, row().getMaxReadBytesPerSecond());
 
-    platform.node.ignoresReadLimits = true;
     platform.change(ORDERS, "/spec/limits", "{keys: 4, readBytesPerSecond: 2Mi}");
     platform.round();
     assertEquals(4, row().getMaxKeys());
-    assertTrue(platform.condition(ORDERS, "Ready").getMessage().contains("needs nodes of 0.5.0"));
-
-    platform.node.ignoresReadLimits = false;
-    platform.round();
     assertEquals("AsSpecified", platform.reason(ORDERS));
     assertEquals(2 << 20, row().getMaxReadBytesPerSecond());
     assertEquals(0, platform.round());

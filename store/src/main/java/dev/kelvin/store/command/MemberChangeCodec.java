@@ -23,7 +23,6 @@ public final class MemberChangeCodec {
   private static final int UPDATE = 6;
   private static final int RECOVER = 7;
 
-  /** Needs members that have {@link dev.kelvin.format.Feature#SECOND_LEARNER}. */
   private static final int ADD_WITHIN_LIMIT = 8;
 
   private MemberChangeCodec() {}
