@@ -103,13 +103,13 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule SERVERS_DO_NOT_USE_EACH_OTHER =
-      slices().matching("dev.kelvin.api.(etcd|rest|cache)..").should().notDependOnEachOther();
+      slices().matching("dev.kelvin.server.(etcd|rest|cache)..").should().notDependOnEachOther();
 
   @ArchTest
   static final ArchRule CODE_OF_ALL_SERVERS_USES_NO_TRANSPORT =
       noClasses()
           .that()
-          .resideInAnyPackage("dev.kelvin.api", "dev.kelvin.api.[call|check|read|lock]")
+          .resideInAnyPackage("dev.kelvin.server", "dev.kelvin.server.[call|check|read|lock]")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(
@@ -119,7 +119,7 @@ class ArchitectureTest {
   static final ArchRule REQUESTS_ARE_PARSED_WITHOUT_UNKNOWN_FIELDS =
       noClasses()
           .that()
-          .resideInAPackage("dev.kelvin.api.etcd..")
+          .resideInAPackage("dev.kelvin.server.etcd..")
           .and()
           .doNotHaveSimpleName("RequestParser")
           .should()
@@ -217,8 +217,8 @@ class ArchitectureTest {
       noClasses()
           .that()
           .resideOutsideOfPackages(
-              "dev.kelvin.api.etcd..",
-              "dev.kelvin.api.rest..",
+              "dev.kelvin.server.etcd..",
+              "dev.kelvin.server.rest..",
               "dev.kelvin.app..",
               "dev.kelvin.runtime..",
               "dev.kelvin.admin..",

@@ -1,7 +1,5 @@
 package dev.kelvin.migration;
-import dev.kelvin.store.model.Lease;
 
-import dev.kelvin.api.LeaseRequests;
 import dev.kelvin.auth.AuthState;
 import dev.kelvin.cli.Exit;
 import dev.kelvin.cli.FailedException;
@@ -12,6 +10,7 @@ import dev.kelvin.proto.migration.MigrationStatus;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.proto.users.AuthData;
 import dev.kelvin.store.etcd.EtcdFile;
+import dev.kelvin.store.model.Lease;
 import dev.kelvin.store.model.Version;
 import io.netty.util.collection.LongObjectHashMap;
 import java.io.IOException;

@@ -1,5 +1,4 @@
 package dev.kelvin.process;
-import dev.kelvin.peer.MessageCodec;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,17 +8,18 @@ import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
-import dev.kelvin.api.rest.GatewayMethods;
 import dev.kelvin.checker.process.FreePorts;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.checker.process.Place;
 import dev.kelvin.checker.process.TestCa;
+import dev.kelvin.peer.MessageCodec;
 import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.peer.Hello;
 import dev.kelvin.proto.peer.Outgoing;
 import dev.kelvin.proto.peer.SnapshotPart;
+import dev.kelvin.server.rest.GatewayMethods;
 import grpc.health.v1.HealthGrpc;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -444,7 +444,8 @@ class EveryCallIT {
   @Test
   void jsonLines() throws Exception {
     var found = new TreeMap<String, Rule>();
-    for (var constant : Class.forName("dev.kelvin.api.cache.JsonRequest$Op").getEnumConstants()) {
+    for (var constant :
+        Class.forName("dev.kelvin.server.cache.JsonRequest$Op").getEnumConstants()) {
       var op = constant.toString().toLowerCase(Locale.ROOT);
       var line =
           "{\"op\":\"%s\",\"key\":\"k\"%s}\n"

@@ -1,7 +1,5 @@
 package dev.kelvin.app;
 
-import dev.kelvin.api.FakeNode;
-import dev.kelvin.api.Handlers;
 import dev.kelvin.app.options.OptionParser;
 import dev.kelvin.app.options.OptionSources;
 import dev.kelvin.app.server.Launch;
@@ -10,6 +8,8 @@ import dev.kelvin.app.server.TlsOfPorts;
 import dev.kelvin.login.Authenticator;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.runtime.Node;
+import dev.kelvin.server.FakeNode;
+import dev.kelvin.server.Handlers;
 import dev.kelvin.transport.PortTls;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;

@@ -5,16 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kelvin.api.FakeNode;
 import dev.kelvin.checker.process.Poll;
 import dev.kelvin.membership.NodeState;
-import dev.kelvin.testing.KeepAliveClient;
 import dev.kelvin.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseGrpc;
 import dev.kelvin.proto.etcdserverpb.LeaseLeasesRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
+import dev.kelvin.server.FakeNode;
+import dev.kelvin.testing.KeepAliveClient;
 import io.grpc.Status;
 import io.quarkus.test.junit.QuarkusTest;
 import java.time.Duration;

@@ -2,7 +2,6 @@ package dev.kelvin.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.kelvin.api.FakeNode;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.proto.etcdserverpb.AlarmMember;
@@ -20,6 +19,7 @@ import dev.kelvin.proto.etcdserverpb.MemberListRequest;
 import dev.kelvin.proto.etcdserverpb.MoveLeaderRequest;
 import dev.kelvin.proto.etcdserverpb.SnapshotRequest;
 import dev.kelvin.proto.etcdserverpb.StatusRequest;
+import dev.kelvin.server.FakeNode;
 import io.grpc.Status;
 import io.quarkus.test.junit.QuarkusTest;
 import java.util.List;

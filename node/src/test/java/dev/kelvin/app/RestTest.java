@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kelvin.api.Handlers;
 import dev.kelvin.auth.Users;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.login.Received;
 import dev.kelvin.membership.NodeState;
+import dev.kelvin.server.Handlers;
 import dev.kelvin.store.model.Outcome;
 import io.quarkus.test.junit.QuarkusTest;
 import jakarta.json.Json;

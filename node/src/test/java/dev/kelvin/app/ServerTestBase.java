@@ -3,10 +3,10 @@ package dev.kelvin.app;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.kelvin.api.FakeNode;
 import dev.kelvin.auth.AuthState;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.runtime.Node;
+import dev.kelvin.server.FakeNode;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;

@@ -3,9 +3,9 @@ package dev.kelvin.lease;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kelvin.api.FakeNode;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.lease.LeaseQuery.Times;
+import dev.kelvin.server.FakeNode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

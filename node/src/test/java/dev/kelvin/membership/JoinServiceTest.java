@@ -1,15 +1,14 @@
 package dev.kelvin.membership;
-import dev.kelvin.format.Feature;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.kelvin.api.FakeNode;
-import dev.kelvin.auth.Users;
 import dev.kelvin.config.MembershipRules;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.format.Feature;
 import dev.kelvin.proto.peer.JoinRequest;
 import dev.kelvin.proto.peer.JoinResponse;
+import dev.kelvin.server.FakeNode;
 import dev.kelvin.store.model.Outcome;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -33,7 +32,11 @@ class JoinServiceTest {
             () -> 0,
             MembershipRules.DEFAULT)
         .join(
-            JoinRequest.newBuilder().setIncarnation(2).setFormat(format).addPeerUrls(peerUrl).build(),
+            JoinRequest.newBuilder()
+                .setIncarnation(2)
+                .setFormat(format)
+                .addPeerUrls(peerUrl)
+                .build(),
             () -> false,
             JoinResponse.getDefaultInstance(),
             new StreamObserver<>() {

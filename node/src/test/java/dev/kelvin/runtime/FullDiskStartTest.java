@@ -8,12 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.admin.NodeAdmin;
-import dev.kelvin.api.Handlers;
 import dev.kelvin.datadir.DiskFullException;
 import dev.kelvin.datadir.StartException;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerCredentials;
+import dev.kelvin.server.Handlers;
 import dev.kelvin.testing.Tmpfs;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.kelvin.admin.NodeAdmin;
-import dev.kelvin.api.Handlers;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.peer.PeerCredentials;
+import dev.kelvin.server.Handlers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;

@@ -2,7 +2,6 @@ package dev.kelvin.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.kelvin.api.Handlers;
 import dev.kelvin.checker.process.Poll;
 import dev.kelvin.config.ClientSettings;
 import dev.kelvin.config.DamageSettings;
@@ -13,6 +12,7 @@ import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.proto.peer.JoinRequest;
 import dev.kelvin.proto.peer.JoinResponse;
 import dev.kelvin.proto.peer.PeerGrpc;
+import dev.kelvin.server.Handlers;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;

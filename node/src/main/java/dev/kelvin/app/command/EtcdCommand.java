@@ -1,6 +1,5 @@
 package dev.kelvin.app.command;
 
-import dev.kelvin.api.EtcdVersion;
 import dev.kelvin.app.etcdflags.EtcdFlag;
 import dev.kelvin.app.etcdflags.EtcdOptions;
 import dev.kelvin.app.etcdflags.EtcdSources;
@@ -10,6 +9,7 @@ import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
 import dev.kelvin.commandline.Version;
+import dev.kelvin.server.EtcdVersion;
 import java.util.Arrays;
 
 /**

@@ -1,6 +1,6 @@
 package dev.kelvin.app.command;
 
-import dev.kelvin.api.EtcdVersion;
+import dev.kelvin.server.EtcdVersion;
 import dev.kelvin.app.options.InitialCluster;
 import dev.kelvin.text.Bytes;
 import dev.kelvin.cli.Exit;

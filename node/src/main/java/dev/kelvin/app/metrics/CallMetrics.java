@@ -3,8 +3,8 @@ package dev.kelvin.app.metrics;
 import static dev.kelvin.app.metrics.Exposition.Type.COUNTER;
 import static dev.kelvin.app.metrics.Exposition.Type.HISTOGRAM;
 
-import dev.kelvin.api.etcd.wire.CallMeters;
 import dev.kelvin.proto.v1.KeyValueGrpc;
+import dev.kelvin.server.etcd.wire.CallMeters;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import java.util.List;

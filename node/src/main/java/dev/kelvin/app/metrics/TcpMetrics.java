@@ -3,7 +3,7 @@ package dev.kelvin.app.metrics;
 import static dev.kelvin.app.metrics.Exposition.Type.COUNTER;
 import static dev.kelvin.app.metrics.Exposition.Type.GAUGE;
 
-import dev.kelvin.api.cache.TcpServerMeter;
+import dev.kelvin.server.cache.TcpServerMeter;
 import java.util.List;
 import java.util.Locale;
 

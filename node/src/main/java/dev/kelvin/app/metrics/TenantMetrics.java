@@ -3,9 +3,9 @@ package dev.kelvin.app.metrics;
 import static dev.kelvin.app.metrics.Exposition.Type.COUNTER;
 import static dev.kelvin.app.metrics.Exposition.Type.GAUGE;
 
-import dev.kelvin.api.Shares;
 import dev.kelvin.proto.tenant.Tenant;
 import dev.kelvin.proto.tenant.TenantUsage;
+import dev.kelvin.server.Shares;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,5 @@
 package dev.kelvin.app.metrics;
 
-import dev.kelvin.api.check.Limits;
-import dev.kelvin.api.etcd.EtcdServer;
 import dev.kelvin.app.server.Launch;
 import dev.kelvin.app.server.TlsOfPorts;
 import dev.kelvin.memory.MemoryPlan;
@@ -13,6 +11,8 @@ import dev.kelvin.proto.etcdserverpb.KVGrpc;
 import dev.kelvin.proto.v1.KeyValueGrpc;
 import dev.kelvin.runtime.LocalMember;
 import dev.kelvin.runtime.Node;
+import dev.kelvin.server.check.Limits;
+import dev.kelvin.server.etcd.EtcdServer;
 import io.quarkus.runtime.StartupEvent;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;

@@ -1,8 +1,8 @@
 package dev.kelvin.app.options;
 
 import com.google.common.primitives.Ints;
-import dev.kelvin.api.etcd.ConnectionSettings;
-import dev.kelvin.api.rest.BrowserRules;
+import dev.kelvin.server.etcd.ConnectionSettings;
+import dev.kelvin.server.rest.BrowserRules;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Set;

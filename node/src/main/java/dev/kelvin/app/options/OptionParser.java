@@ -1,13 +1,12 @@
 package dev.kelvin.app.options;
 
-import dev.kelvin.api.check.Limits;
 import dev.kelvin.compaction.AutoCompaction;
 import dev.kelvin.config.ClientSettings;
 import dev.kelvin.config.DamageSettings;
 import dev.kelvin.config.MembershipRules;
 import dev.kelvin.config.ReplicationSettings;
 import dev.kelvin.datadir.MemberFolder;
-import dev.kelvin.format.Feature;
+import dev.kelvin.server.check.Limits;
 import dev.kelvin.sizing.MemoryShares;
 import dev.kelvin.sizing.Units;
 import dev.kelvin.store.snapshot.Restoration;
@@ -202,7 +201,6 @@ public final class OptionParser {
         get(ServerOption.MAX_TXN_OPS, text -> count(text, MAX_COUNT)),
         quotaBytes);
   }
-
 
   private Optional<Restoration> restoration(boolean bootstrap) {
     long bump = get(ServerOption.BUMP_REVISION, OptionParser::bump);

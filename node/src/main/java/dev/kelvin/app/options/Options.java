@@ -1,8 +1,5 @@
 package dev.kelvin.app.options;
 
-import dev.kelvin.api.check.Limits;
-import dev.kelvin.api.etcd.ConnectionSettings;
-import dev.kelvin.api.rest.BrowserRules;
 import dev.kelvin.compaction.AutoCompaction;
 import dev.kelvin.config.AdvertisedAddresses;
 import dev.kelvin.config.ClientSettings;
@@ -12,6 +9,9 @@ import dev.kelvin.config.ReplicationSettings;
 import dev.kelvin.config.StorageSettings;
 import dev.kelvin.datadir.MemberFolder;
 import dev.kelvin.login.LoginSettings;
+import dev.kelvin.server.check.Limits;
+import dev.kelvin.server.etcd.ConnectionSettings;
+import dev.kelvin.server.rest.BrowserRules;
 import dev.kelvin.sizing.MemoryShares;
 import dev.kelvin.store.snapshot.Restoration;
 import dev.kelvin.transport.TlsSettings;

@@ -1,9 +1,9 @@
 package dev.kelvin.app.server;
 
 import com.google.common.net.InetAddresses;
-import dev.kelvin.api.RequestHandler;
-import dev.kelvin.api.rest.AdmissionFilter;
 import dev.kelvin.app.options.Options;
+import dev.kelvin.server.RequestHandler;
+import dev.kelvin.server.rest.AdmissionFilter;
 import io.quarkus.vertx.http.runtime.filters.Filters;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.event.Observes;

@@ -1,8 +1,8 @@
 package dev.kelvin.app.server;
 
-import dev.kelvin.api.cache.TcpServers;
-import dev.kelvin.api.etcd.EtcdServer;
 import dev.kelvin.login.Caller;
+import dev.kelvin.server.cache.TcpServers;
+import dev.kelvin.server.etcd.EtcdServer;
 import dev.kelvin.transport.ClientDrain;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.ShutdownDelayInitiatedEvent;

@@ -1,9 +1,9 @@
 package dev.kelvin.app.server;
 
-import dev.kelvin.api.rest.AdmissionFilter;
-import dev.kelvin.api.rest.HttpConnections;
-import dev.kelvin.api.rest.MetricsAccess;
 import dev.kelvin.app.options.Address;
+import dev.kelvin.server.rest.AdmissionFilter;
+import dev.kelvin.server.rest.HttpConnections;
+import dev.kelvin.server.rest.MetricsAccess;
 import dev.kelvin.transport.ListenAddress;
 import dev.kelvin.transport.VertxInternals;
 import io.quarkus.vertx.http.runtime.filters.Filters;

@@ -1,7 +1,7 @@
 package dev.kelvin.app.server;
 
-import dev.kelvin.api.rest.MetricsAccess;
 import dev.kelvin.error.FileErrors;
+import dev.kelvin.server.rest.MetricsAccess;
 import dev.kelvin.task.RepeatedWarning;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.ext.web.Router;

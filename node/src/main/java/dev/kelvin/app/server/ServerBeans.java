@@ -1,28 +1,28 @@
 package dev.kelvin.app.server;
 
-import dev.kelvin.api.LeaseRequests;
-import dev.kelvin.api.RequestHandler;
-import dev.kelvin.api.TtlWrites;
-import dev.kelvin.api.cache.TcpServers;
-import dev.kelvin.api.call.ReadPool;
-import dev.kelvin.api.call.ResponseLimits;
-import dev.kelvin.api.check.Limits;
-import dev.kelvin.api.etcd.EtcdServer;
-import dev.kelvin.api.etcd.ServerAddresses;
-import dev.kelvin.api.etcd.service.AuthService;
-import dev.kelvin.api.etcd.service.HealthService;
-import dev.kelvin.api.etcd.service.ServiceContext;
-import dev.kelvin.api.etcd.stream.StreamSettings;
-import dev.kelvin.api.rest.BrowserRules;
-import dev.kelvin.api.rest.ConsoleRoutes;
-import dev.kelvin.api.rest.GatewayRoutes;
-import dev.kelvin.api.rest.HealthSettings;
 import dev.kelvin.app.logging.LogOutput;
 import dev.kelvin.app.options.Address;
 import dev.kelvin.app.options.UnixSocket;
 import dev.kelvin.memory.MemoryPlan;
 import dev.kelvin.memory.ThreadCounts;
 import dev.kelvin.runtime.Node;
+import dev.kelvin.server.LeaseRequests;
+import dev.kelvin.server.RequestHandler;
+import dev.kelvin.server.TtlWrites;
+import dev.kelvin.server.cache.TcpServers;
+import dev.kelvin.server.call.ReadPool;
+import dev.kelvin.server.call.ResponseLimits;
+import dev.kelvin.server.check.Limits;
+import dev.kelvin.server.etcd.EtcdServer;
+import dev.kelvin.server.etcd.ServerAddresses;
+import dev.kelvin.server.etcd.service.AuthService;
+import dev.kelvin.server.etcd.service.HealthService;
+import dev.kelvin.server.etcd.service.ServiceContext;
+import dev.kelvin.server.etcd.stream.StreamSettings;
+import dev.kelvin.server.rest.BrowserRules;
+import dev.kelvin.server.rest.ConsoleRoutes;
+import dev.kelvin.server.rest.GatewayRoutes;
+import dev.kelvin.server.rest.HealthSettings;
 import dev.kelvin.transport.LocalCall;
 import dev.kelvin.transport.PortTls;
 import io.netty.channel.local.LocalAddress;
@@ -169,8 +169,8 @@ public class ServerBeans {
   }
 
   /**
-   * {@link dev.kelvin.api.etcd.EtcdServerProvider} looks this bean up at runtime, so Quarkus must
-   * not remove it as unused.
+   * {@link dev.kelvin.server.etcd.EtcdServerProvider} looks this bean up at runtime, so Quarkus
+   * must not remove it as unused.
    */
   @Produces
   @Singleton

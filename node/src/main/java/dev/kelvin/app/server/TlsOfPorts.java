@@ -1,7 +1,7 @@
 package dev.kelvin.app.server;
 
-import dev.kelvin.api.etcd.wire.ClientErrorLog;
 import dev.kelvin.app.options.Options;
+import dev.kelvin.server.etcd.wire.ClientErrorLog;
 import dev.kelvin.transport.PortTls;
 import java.util.Optional;
 import java.util.stream.Stream;

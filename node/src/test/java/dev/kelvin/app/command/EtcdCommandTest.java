@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kelvin.api.EtcdVersion;
 import dev.kelvin.app.options.Address;
 import dev.kelvin.app.options.LogFormat;
 import dev.kelvin.app.options.LogTarget;
@@ -13,6 +12,7 @@ import dev.kelvin.app.options.Options;
 import dev.kelvin.config.MembershipRules;
 import dev.kelvin.datadir.DataDirectory;
 import dev.kelvin.datadir.Identity;
+import dev.kelvin.server.EtcdVersion;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;

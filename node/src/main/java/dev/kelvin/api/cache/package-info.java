@@ -1,7 +1,0 @@
-/**
- * The servers of the plain TCP protocols: the binary cache protocol and JSON lines
- * (docs/protocols.md). They decode requests, limit the memory of clients, keep the order of the
- * requests on a connection, and pass the requests to {@link dev.kelvin.api.RequestHandler}. Start
- * reading at {@link dev.kelvin.api.cache.TcpServers}.
- */
-package dev.kelvin.api.cache;

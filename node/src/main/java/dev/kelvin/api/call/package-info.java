@@ -1,2 +1,0 @@
-/** A request in progress and its response, for any protocol. */
-package dev.kelvin.api.call;

@@ -1,2 +1,0 @@
-/** Decides whether a request is taken: its form, rights, quotas and memory. */
-package dev.kelvin.api.check;

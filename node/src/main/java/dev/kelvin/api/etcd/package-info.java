@@ -1,7 +1,0 @@
-/**
- * etcd's gRPC API on the client port. Start reading at {@link dev.kelvin.api.etcd.EtcdServer},
- * which builds the gRPC server. {@link dev.kelvin.api.RequestHandler} carries out the requests.
- * Among the packages in {@code api}, only this one and {@code api.rest}, for the JSON gateway, use
- * grpc-java.
- */
-package dev.kelvin.api.etcd;

@@ -1,2 +1,0 @@
-/** The gRPC services of the client port. */
-package dev.kelvin.api.etcd.service;

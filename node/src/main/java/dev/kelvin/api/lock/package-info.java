@@ -1,2 +1,0 @@
-/** Locks and elections, made of requests for keys, leases and watches. */
-package dev.kelvin.api.lock;

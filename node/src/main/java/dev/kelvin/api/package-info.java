@@ -1,6 +1,0 @@
-/**
- * The code that all servers share: request checks, limits, and the path of a request to the replica
- * or the reader. Nothing here depends on a transport. Start reading at {@link
- * dev.kelvin.api.RequestHandler}.
- */
-package dev.kelvin.api;

@@ -1,2 +1,0 @@
-/** Reads from the store, and the memory of their responses. */
-package dev.kelvin.api.read;

@@ -1,0 +1,2 @@
+/** A request in progress and its response, for any protocol. */
+package dev.kelvin.server.call;

@@ -1,0 +1,2 @@
+/** Decides whether a request is taken: its form, rights, quotas and memory. */
+package dev.kelvin.server.check;

@@ -1,0 +1,2 @@
+/** Reads from the store, and the memory of their responses. */
+package dev.kelvin.server.read;
