@@ -1,5 +1,9 @@
 package dev.kelvin.cli;
 
+import dev.kelvin.cli.history.History;
+import dev.kelvin.cli.history.HistoryListing;
+import dev.kelvin.cli.history.PrefixRestore;
+import dev.kelvin.cli.output.Decoding;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Option;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.kelvin.cli;
 
+import dev.kelvin.cli.etcdctl.Etcdctl;
 import dev.kelvin.client.NoEndpointException;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.client.UnknownOutcomeException;

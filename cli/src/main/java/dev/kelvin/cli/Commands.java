@@ -1,5 +1,22 @@
 package dev.kelvin.cli;
 
+import dev.kelvin.cli.admin.Authentication;
+import dev.kelvin.cli.admin.Members;
+import dev.kelvin.cli.admin.Roles;
+import dev.kelvin.cli.admin.Snapshots;
+import dev.kelvin.cli.admin.StatusCommand;
+import dev.kelvin.cli.admin.TenantCommands;
+import dev.kelvin.cli.admin.Top;
+import dev.kelvin.cli.admin.Usage;
+import dev.kelvin.cli.admin.Users;
+import dev.kelvin.cli.history.Authors;
+import dev.kelvin.cli.history.Export;
+import dev.kelvin.cli.history.History;
+import dev.kelvin.cli.history.HistoryListing;
+import dev.kelvin.cli.history.Import;
+import dev.kelvin.cli.history.KeyArgument;
+import dev.kelvin.cli.history.PrefixRestore;
+import dev.kelvin.cli.output.Decoding;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Option;
 import java.util.List;
@@ -26,7 +43,7 @@ public final class Commands {
       Option.value("--peer-urls", "URL,...", "Addresses at which other members reach this one.");
 
   /** As etcdctl has it. */
-  static final Command<Action> PUT =
+  public static final Command<Action> PUT =
       command(
               "put",
               "KEY [VALUE]",
@@ -39,7 +56,7 @@ public final class Commands {
               Option.flag("--ignore-value", "Keeps the value and changes the lease."),
               Option.flag("--ignore-lease", "Keeps the lease and changes the value."));
 
-  static final Command<Action> GET =
+  public static final Command<Action> GET =
       command(
               "get",
               "KEY [END]",
@@ -65,7 +82,7 @@ public final class Commands {
   static final Command<Action> GUARDED_PUT = PUT.with(Slips.EMPTY);
 
   /** As etcdctl has it. */
-  static final Command<Action> DEL = deletion("KEY [END]").with(PREFIX, FROM_KEY, PREV_KV);
+  public static final Command<Action> DEL = deletion("KEY [END]").with(PREFIX, FROM_KEY, PREV_KV);
 
   static final Command<Action> GUARDED_DEL =
       deletion("[KEY] [END]")
@@ -76,7 +93,7 @@ public final class Commands {
               PREV_KV);
 
   /** As etcdctl has it. */
-  static final Command<Action> SAVE =
+  public static final Command<Action> SAVE =
       command(
           "save",
           "FILE",

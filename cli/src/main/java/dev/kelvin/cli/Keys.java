@@ -1,7 +1,9 @@
 package dev.kelvin.cli;
-import dev.kelvin.text.Bytes;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.cli.output.Decoding;
+import dev.kelvin.cli.output.Json;
+import dev.kelvin.cli.output.Table;
 import dev.kelvin.client.HistoryMethods;
 import dev.kelvin.client.Method;
 import dev.kelvin.commandline.Given;
@@ -17,16 +19,17 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest.SortTarget;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.history.HistoryStatusRequest;
 import dev.kelvin.proto.mvccpb.KeyValue;
+import dev.kelvin.text.Bytes;
 import java.io.IOException;
 import java.util.List;
 
 /** The commands {@code put}, {@code get}, {@code del} and {@code compact}. */
-final class Keys {
+public final class Keys {
   /**
    * One zero byte. This is the smallest key. As the end of a range, it means that the range has no
    * end.
    */
-  static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+  public static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   private Keys() {}
 
@@ -35,8 +38,8 @@ final class Keys {
    *
    * @param end the exclusive end of the range, as in etcd's API; empty for a single key
    */
-  record Range(ByteString key, ByteString end) {
-    boolean single() {
+  public record Range(ByteString key, ByteString end) {
+    public boolean single() {
       return end.isEmpty();
     }
 
@@ -47,7 +50,7 @@ final class Keys {
     /**
      * @param at the position of the parameter KEY
      */
-    static Range of(Given given, int at) {
+    public static Range of(Given given, int at) {
       var key = ByteString.copyFrom(given.bytes(at));
       boolean prefix = given.flag("--prefix");
       boolean from = given.flag("--from-key");
@@ -69,16 +72,16 @@ final class Keys {
       return new Range(key.isEmpty() ? ZERO : key, from ? ZERO : ByteString.EMPTY);
     }
 
-    static Range ofPrefix(ByteString prefix) {
+    public static Range ofPrefix(ByteString prefix) {
       return new Range(prefix.isEmpty() ? ZERO : prefix, afterPrefix(prefix));
     }
 
     /** Whether these are all keys that begin with the first one. */
-    boolean isPrefix() {
+    public boolean isPrefix() {
       return !key.isEmpty() && end.equals(afterPrefix(key));
     }
 
-    boolean isOpenEnded() {
+    public boolean isOpenEnded() {
       return end.equals(ZERO);
     }
 
@@ -141,7 +144,7 @@ final class Keys {
     return request.build();
   }
 
-  static int get(Given given, Session session) throws IOException {
+  public static int get(Given given, Session session) throws IOException {
     var request = rangeRequest(given);
     var decoding = Decoding.of(given);
     var response =
@@ -164,7 +167,7 @@ final class Keys {
    * @param keys whether the plain format has lines for the keys
    * @param values whether it has lines for the values
    */
-  static void show(RangeResponse response, boolean keys, boolean values, Session session)
+  public static void show(RangeResponse response, boolean keys, boolean values, Session session)
       throws IOException {
     switch (session.form(Session.Form.PLAIN)) {
       case JSON -> {
@@ -187,7 +190,7 @@ final class Keys {
     }
   }
 
-  static RangeRequest rangeRequest(Given given) {
+  public static RangeRequest rangeRequest(Given given) {
     var range = Range.of(given);
     boolean keysOnly = given.flag("--keys-only");
     if (keysOnly && given.flag("--value-only")) {
@@ -256,7 +259,7 @@ final class Keys {
         .build();
   }
 
-  static int compact(Given given, Session session) throws IOException {
+  public static int compact(Given given, Session session) throws IOException {
     long revision =
         given.parameter(0).equals("now") && !session.etcdctl()
             ? session
@@ -304,7 +307,7 @@ final class Keys {
     session.out().write('\n');
   }
 
-  static void print(ByteString bytes, Session session) throws IOException {
+  public static void print(ByteString bytes, Session session) throws IOException {
     if (session.hex()) {
       session.print(Bytes.hex(bytes));
     } else {
@@ -327,7 +330,7 @@ final class Keys {
   }
 
   /** Formats a key or a value on one line. */
-  static String cell(ByteString bytes, Session session) {
+  public static String cell(ByteString bytes, Session session) {
     return session.hex() ? Bytes.hex(bytes) : Bytes.readable(bytes);
   }
 

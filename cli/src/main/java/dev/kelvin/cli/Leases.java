@@ -1,6 +1,7 @@
 package dev.kelvin.cli;
-import dev.kelvin.text.Bytes;
 
+import dev.kelvin.cli.output.Durations;
+import dev.kelvin.cli.output.Json;
 import dev.kelvin.client.Method;
 import dev.kelvin.client.NoEndpointException;
 import dev.kelvin.commandline.Given;
@@ -10,6 +11,7 @@ import dev.kelvin.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kelvin.proto.etcdserverpb.LeaseLeasesRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.kelvin.text.Bytes;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;

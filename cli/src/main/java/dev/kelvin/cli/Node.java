@@ -22,8 +22,8 @@ import org.jspecify.annotations.NullMarked;
  * @param name the endpoint as it was typed or advertised; scripts search etcdctl's output for it
  */
 @NullMarked
-record Node(String name, Endpoint endpoint) {
-  static final Option CLUSTER =
+public record Node(String name, Endpoint endpoint) {
+  public static final Option CLUSTER =
       Option.flag("--cluster", "Asks all members, not only the endpoints.");
 
   /**
@@ -32,7 +32,7 @@ record Node(String name, Endpoint endpoint) {
    * @param what the option or variable that has the list
    * @param tls whether to connect with TLS to those that have no scheme
    */
-  static List<Node> parseList(String what, String list, boolean tls) {
+  public static List<Node> parseList(String what, String list, boolean tls) {
     try {
       return Stream.of(list.split(",", -1)).map(name -> parse(name.strip(), tls)).toList();
     } catch (IllegalArgumentException e) {
@@ -47,7 +47,7 @@ record Node(String name, Endpoint endpoint) {
   }
 
   /** Returns the endpoints, or with {@code --cluster} the client URLs of all members. */
-  static List<Node> chosen(Given given, Session session) {
+  public static List<Node> chosen(Given given, Session session) {
     if (!given.flag(CLUSTER.name())) {
       return session.nodes();
     }
@@ -63,7 +63,7 @@ record Node(String name, Endpoint endpoint) {
   }
 
   /** Asks all nodes at the same time, and returns the results in the order of the nodes. */
-  static <T> List<T> atOnce(List<Node> nodes, Function<Node, T> ask) {
+  public static <T> List<T> atOnce(List<Node> nodes, Function<Node, T> ask) {
     var results =
         nodes.stream()
             .map(
@@ -79,7 +79,7 @@ record Node(String name, Endpoint endpoint) {
    *
    * @param failure the beginning of that message
    */
-  <Q extends MessageLite, A extends MessageLite> Optional<A> ask(
+  public <Q extends MessageLite, A extends MessageLite> Optional<A> ask(
       Method<Q, A> method, Q request, String failure, Session session) {
     try (var client = session.client(List.of(endpoint), session.timeout())) {
       return Optional.of(client.call(method, request));

@@ -1,6 +1,9 @@
 package dev.kelvin.cli;
 
 import com.google.protobuf.MessageLite;
+import dev.kelvin.cli.output.Durations;
+import dev.kelvin.cli.output.Fields;
+import dev.kelvin.cli.output.Json;
 import dev.kelvin.cli.progress.ProgressLine;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.Credentials;
@@ -31,13 +34,13 @@ import java.util.stream.Stream;
  * the command first needs it.
  */
 public final class Session implements AutoCloseable {
-  static final Option ENDPOINTS =
+  public static final Option ENDPOINTS =
       Option.value(
           "--endpoints",
           "HOST:PORT,...",
           "Members to ask, one after the other until one answers. Default: KELVIN_ENDPOINTS, or"
               + " 127.0.0.1:2379.");
-  static final Option TIMEOUT =
+  public static final Option TIMEOUT =
       Option.value("--timeout", "DURATION", "How long to try, for example 500ms. Default: 5s.");
   public static final Option OUTPUT =
       Option.choice(
@@ -45,7 +48,7 @@ public final class Session implements AutoCloseable {
               List.of("plain", "table", "json"),
               "The output format. json is etcdctl's, with keys and values in base64.")
           .or("-w");
-  static final Option HEX = Option.flag("--hex", "Shows keys and values as \\x61\\x62.");
+  public static final Option HEX = Option.flag("--hex", "Shows keys and values as \\x61\\x62.");
 
   /** The options of all commands that ask a cluster. */
   public static final List<Option> OPTIONS =
@@ -56,7 +59,7 @@ public final class Session implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   /** The output formats. */
-  enum Form {
+  public enum Form {
     PLAIN,
     TABLE,
     JSON,
@@ -98,7 +101,7 @@ public final class Session implements AutoCloseable {
    * @param etcdctl whether the variables are those of etcdctl
    * @throws UsageException if the value of an option is invalid
    */
-  void configure(Given given, boolean etcdctl) {
+  public void configure(Given given, boolean etcdctl) {
     this.etcdctl = etcdctl;
     var ofEtcdctl = Variables.ofEtcdctl(environment);
     var variables = etcdctl ? ofEtcdctl : environment;
@@ -165,12 +168,12 @@ public final class Session implements AutoCloseable {
   }
 
   /** Returns a session with the same streams, which is not configured yet. */
-  Session withoutVariables() {
+  public Session withoutVariables() {
     return new Session(Map.of(), in, out, err);
   }
 
   /** Reads only the options for the output. */
-  void configureOutput(Given given) {
+  public void configureOutput(Given given) {
     form =
         switch (given.text(OUTPUT.name())) {
           case "plain", "simple" -> Form.PLAIN;
@@ -184,7 +187,7 @@ public final class Session implements AutoCloseable {
   }
 
   /** Whether the program runs under the name etcdctl. */
-  boolean etcdctl() {
+  public boolean etcdctl() {
     return etcdctl;
   }
 
@@ -192,7 +195,7 @@ public final class Session implements AutoCloseable {
     return environment;
   }
 
-  Optional<ClientTls> tls() {
+  public Optional<ClientTls> tls() {
     return tls;
   }
 
@@ -226,16 +229,16 @@ public final class Session implements AutoCloseable {
   }
 
   /** The part of the timeout that is left for a command that asks more than once. */
-  Duration left() {
+  public Duration left() {
     return Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
   }
 
   /** Waits a moment, before a stream that has failed is opened again. */
-  void pause() {
+  public void pause() {
     LockSupport.parkNanos(PAUSE.toNanos());
   }
 
-  Form form(Form otherwise) {
+  public Form form(Form otherwise) {
     return form == null ? otherwise : form;
   }
 
@@ -244,12 +247,12 @@ public final class Session implements AutoCloseable {
     return form == Form.JSON;
   }
 
-  boolean fields() {
+  public boolean fields() {
     return form == Form.FIELDS;
   }
 
   /** Prints a response if the format is fields or protobuf. Returns whether it is. */
-  boolean dumped(MessageLite response) throws IOException {
+  public boolean dumped(MessageLite response) throws IOException {
     if (fields()) {
       print(new Fields(this).message(response).toString());
     } else if (form == Form.PROTOBUF) {
@@ -258,7 +261,7 @@ public final class Session implements AutoCloseable {
     return fields() || form == Form.PROTOBUF;
   }
 
-  boolean hex() {
+  public boolean hex() {
     return hex;
   }
 
@@ -273,7 +276,7 @@ public final class Session implements AutoCloseable {
     return client;
   }
 
-  Throttling throttling() {
+  public Throttling throttling() {
     return throttling;
   }
 
@@ -282,7 +285,7 @@ public final class Session implements AutoCloseable {
    *
    * @param lack what such a release cannot do
    */
-  <Q extends MessageLite, A extends MessageLite> A call(
+  public <Q extends MessageLite, A extends MessageLite> A call(
       Method<Q, A> method, Q request, String lack) {
     try {
       return throttling.call(method, request);
@@ -296,7 +299,7 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  InputStream in() {
+  public InputStream in() {
     return in;
   }
 
@@ -316,7 +319,7 @@ public final class Session implements AutoCloseable {
   /**
    * Prints that a change was made: the text, or the header of the response in JSON or as fields.
    */
-  void done(String text, ResponseHeader header) throws IOException {
+  public void done(String text, ResponseHeader header) throws IOException {
     if (!dumped(header)) {
       println(json() ? Json.withHeader(header).toString() : text);
     }
@@ -327,7 +330,7 @@ public final class Session implements AutoCloseable {
    *
    * @param field the name of their list in JSON
    */
-  void names(String field, List<String> names, ResponseHeader header) throws IOException {
+  public void names(String field, List<String> names, ResponseHeader header) throws IOException {
     if (json()) {
       println(Json.withHeader(header).strings(field, names).toString());
       return;
@@ -338,7 +341,7 @@ public final class Session implements AutoCloseable {
   }
 
   /** Returns the words of a node that refuses a request, and what to do if it asks for a user. */
-  String words(ServerException refusal) {
+  public String words(ServerException refusal) {
     boolean asks = credentials.isEmpty() && ApiError.needsLogin(refusal.getMessage(), "");
     return refusal.getMessage() + (asks ? "; log in with --user NAME[:PASSWORD]" : "");
   }

@@ -28,7 +28,7 @@ public final class Terminal {
    *
    * @return empty if nobody can be asked
    */
-  static Optional<String> password(String question) {
+  public static Optional<String> password(String question) {
     if (!isThere()) {
       return Optional.empty();
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Keeps a command of many requests within the rates of its user's tenant. */
 @NullMarked
-final class Throttling {
+public final class Throttling {
   private static final Pattern TOO_FAST =
       Pattern.compile("kelvin: (tenant \\S+ (?:reads|writes) too fast: .*); try again in (\\d+) s");
 
@@ -22,7 +22,7 @@ final class Throttling {
   }
 
   /** Makes a call, and repeats it for as long as the node asks to wait. */
-  <Q extends MessageLite, A extends MessageLite> A call(Method<Q, A> method, Q request) {
+  public <Q extends MessageLite, A extends MessageLite> A call(Method<Q, A> method, Q request) {
     while (true) {
       try {
         return session.client().call(method, request);
@@ -35,7 +35,7 @@ final class Throttling {
   }
 
   /** Returns whether the refusal was for a rate, so that the request can be sent again now. */
-  boolean waitIfAsked(ServerException refusal) {
+  public boolean waitIfAsked(ServerException refusal) {
     var words = TOO_FAST.matcher(String.valueOf(refusal.getMessage()));
     if (!words.matches()) {
       return false;

@@ -26,7 +26,7 @@ import java.util.function.Function;
  * <p>Each character of the text stands for one byte (ISO 8859-1), so that keys and values can
  * contain any bytes.
  */
-final class TransactionText {
+public final class TransactionText {
   /** The UTF-8 bytes of a no-break space. Editors and web pages use it in place of a space. */
   private static final String NO_BREAK_SPACE = "\u00c2\u00a0";
 
@@ -190,7 +190,7 @@ final class TransactionText {
   }
 
   /** Splits a line into its words, which can be in quotes. */
-  static List<String> words(String line) {
+  public static List<String> words(String line) {
     var text = new TransactionText(line);
     var words = new ArrayList<String>();
     while (text.more()) {
@@ -199,7 +199,7 @@ final class TransactionText {
     return words;
   }
 
-  static Given given(Command<?> command, List<String> words) {
+  public static Given given(Command<?> command, List<String> words) {
     return Given.parse(command, List.of(), words, StandardCharsets.ISO_8859_1);
   }
 

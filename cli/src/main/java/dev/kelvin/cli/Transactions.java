@@ -2,6 +2,7 @@ package dev.kelvin.cli;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.cli.TransactionText.Transaction;
+import dev.kelvin.cli.output.Json;
 import dev.kelvin.client.Method;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.UsageException;

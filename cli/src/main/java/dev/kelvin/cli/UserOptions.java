@@ -1,5 +1,6 @@
 package dev.kelvin.cli;
 
+import dev.kelvin.cli.etcdctl.EtcdctlOptions;
 import dev.kelvin.client.Credentials;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;

@@ -1,5 +1,7 @@
 package dev.kelvin.cli;
 
+import dev.kelvin.cli.etcdctl.EtcdctlEvents;
+import dev.kelvin.cli.output.Json;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.Exchange;
 import dev.kelvin.client.Method;
@@ -19,9 +21,9 @@ import java.io.IOException;
  * requests that revision again and skips as many events as it has shown. The events of a revision
  * have the same order on all nodes.
  */
-final class Watching {
+public final class Watching {
   /** Takes the events of a response that are new. A response without events tells of progress. */
-  interface Reader {
+  public interface Reader {
     void take(WatchResponse response) throws IOException;
   }
 
@@ -47,7 +49,7 @@ final class Watching {
    * @param from the first revision; 0 for the next one
    * @param before whether events have the previous values
    */
-  Watching(
+  public Watching(
       Keys.Range range, long from, boolean before, Client client, Session session, Reader reader) {
     this.range = range;
     this.before = before;
@@ -57,12 +59,12 @@ final class Watching {
     next = from;
   }
 
-  static int watch(Given given, Session session) throws IOException {
+  public static int watch(Given given, Session session) throws IOException {
     return of(given, session.client(), session).run();
   }
 
   /** Returns a watch that prints its events. Several of them can run at the same time. */
-  static Watching of(Given given, Client client, Session session) {
+  public static Watching of(Given given, Client client, Session session) {
     return new Watching(
         Keys.Range.of(given),
         given.number("--rev"),
@@ -89,7 +91,7 @@ final class Watching {
   }
 
   /** Ends only with an exception. */
-  int run() throws IOException {
+  public int run() throws IOException {
     while (true) {
       try (var exchange = client.open(Method.WATCH, request(), false)) {
         follow(exchange);
@@ -224,7 +226,7 @@ final class Watching {
     throw new Lost(reason, null);
   }
 
-  static void show(Event event, Session session) throws IOException {
+  public static void show(Event event, Session session) throws IOException {
     var type = event.getType().name();
     switch (session.form(Session.Form.PLAIN)) {
       case JSON -> {

@@ -2,7 +2,7 @@ package dev.kelvin.kubectl;
 
 import dev.kelvin.cli.Exit;
 import dev.kelvin.cli.Session;
-import dev.kelvin.cli.Table;
+import dev.kelvin.cli.output.Table;
 import dev.kelvin.commandline.Given;
 import java.io.IOException;
 import java.util.LinkedHashMap;

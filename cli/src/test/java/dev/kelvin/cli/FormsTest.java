@@ -1,11 +1,13 @@
 package dev.kelvin.cli;
-import dev.kelvin.text.Bytes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.cli.output.Json;
+import dev.kelvin.cli.output.Table;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.proto.mvccpb.KeyValue;
+import dev.kelvin.text.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;

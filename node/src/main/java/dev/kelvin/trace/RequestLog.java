@@ -1,6 +1,6 @@
 package dev.kelvin.trace;
 
-import dev.kelvin.cli.Json;
+import dev.kelvin.cli.output.Json;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.owner.Work;
 import dev.kelvin.request.Description;

@@ -2,9 +2,9 @@ package dev.kelvin.backup.command;
 
 import dev.kelvin.backup.restore.BackupHistory;
 import dev.kelvin.backup.restore.TimelineChoice;
-import dev.kelvin.cli.History;
-import dev.kelvin.cli.HistoryListing;
-import dev.kelvin.cli.HistorySource;
+import dev.kelvin.cli.history.History;
+import dev.kelvin.cli.history.HistoryListing;
+import dev.kelvin.cli.history.HistorySource;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 

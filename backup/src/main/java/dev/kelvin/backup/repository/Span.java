@@ -1,6 +1,6 @@
 package dev.kelvin.backup.repository;
 
-import dev.kelvin.cli.Moment;
+import dev.kelvin.cli.history.Moment;
 import java.time.Instant;
 import org.jspecify.annotations.NullMarked;
 

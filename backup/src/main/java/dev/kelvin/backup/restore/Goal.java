@@ -9,7 +9,7 @@ import dev.kelvin.backup.repository.Losses;
 import dev.kelvin.backup.repository.Marks;
 import dev.kelvin.backup.repository.Point;
 import dev.kelvin.backup.repository.Timeline;
-import dev.kelvin.cli.Moment;
+import dev.kelvin.cli.history.Moment;
 import dev.kelvin.proto.history.JournalPosition;
 import dev.kelvin.store.model.JournalPositions;
 import java.time.Instant;

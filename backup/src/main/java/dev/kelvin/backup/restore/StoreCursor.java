@@ -1,7 +1,7 @@
 package dev.kelvin.backup.restore;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.cli.KeySource;
+import dev.kelvin.cli.history.KeySource;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.mvccpb.KeyValue;

@@ -6,7 +6,7 @@ import dev.kelvin.backup.repository.Descent;
 import dev.kelvin.backup.repository.Failovers;
 import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.backup.repository.Timeline;
-import dev.kelvin.cli.Moment;
+import dev.kelvin.cli.history.Moment;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,10 +1,8 @@
 package dev.kelvin.app.command;
 
-import dev.kelvin.server.EtcdVersion;
 import dev.kelvin.app.options.InitialCluster;
-import dev.kelvin.text.Bytes;
 import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.Table;
+import dev.kelvin.cli.output.Table;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Completion;
 import dev.kelvin.commandline.Given;
@@ -13,12 +11,14 @@ import dev.kelvin.commandline.UsageException;
 import dev.kelvin.datadir.EtcdDirectory;
 import dev.kelvin.datadir.MemberFolder;
 import dev.kelvin.proto.etcdserverpb.HashKVResponse;
+import dev.kelvin.server.EtcdVersion;
 import dev.kelvin.store.SnapshotHash;
 import dev.kelvin.store.etcd.EtcdFile;
 import dev.kelvin.store.model.Outcome;
 import dev.kelvin.store.snapshot.BadSnapshotFileException;
 import dev.kelvin.store.snapshot.EtcdSnapshots;
 import dev.kelvin.store.snapshot.Restoration;
+import dev.kelvin.text.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

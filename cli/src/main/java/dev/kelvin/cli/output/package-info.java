@@ -1,0 +1,2 @@
+/** The formats in which commands print. */
+package dev.kelvin.cli.output;
