@@ -189,7 +189,7 @@ public final class Applier {
                     parse(SwitchFormatRequest.parser(), command), cluster, state.revision());
             case MARK -> journal.mark(parse(Mark.parser(), command), state);
             case HOLD ->
-                journal.hold(
+                journal.holds.hold(
                     parse(HoldRequest.parser(), command),
                     Standbys.timelineId(journal.state(), cluster.id()),
                     state.revision());

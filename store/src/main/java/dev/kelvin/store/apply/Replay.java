@@ -67,36 +67,36 @@ final class Replay {
 
     if (request.getGroup() == 0) {
       if (request.getRecordsCount() > 0 || request.getEnd() != MigrationPhase.NONE) {
-        journal.dropGroup();
+        journal.group.drop();
       }
       write(request);
     } else if (request.getRecordsCount() > 0 || !request.getMirror().getSnapshotPart().isEmpty()) {
-      journal.stage(request);
+      journal.group.stage(request);
     } else {
       // A large command begins a batch, so the database has all parts.
       state.admit(Integer.MAX_VALUE);
       for (int part = 0; part < request.getPart(); part++) {
         write(ReplayRequest.parseFrom(base.get(RowFormat.numbered(RowFormat.STAGED, part))));
       }
-      journal.dropGroup();
+      journal.group.drop();
     }
     applier.revisions().end(revision);
     if (!mirroring) {
       journal.migration(
-          journal.staged().toBuilder()
+          journal.group.staged().toBuilder()
               .setPhase(
                   request.getEnd() == MigrationPhase.NONE
                       ? MigrationPhase.FOLLOWING
                       : request.getEnd())
               .setSourceClusterId(request.getSourceClusterId())
               .setSourceRevision(
-                  Math.max(journal.staged().getSourceRevision(), request.getSourceRevision()))
+                  Math.max(journal.group.staged().getSourceRevision(), request.getSourceRevision()))
               .build(),
           revision);
     } else if (journal.standby().getReplayed()) {
       moveHold(request.getMirror().getTimeMillis());
     }
-    return new Outcome.Done(journal.staged());
+    return new Outcome.Done(journal.group.staged());
   }
 
   /** A digest reaches a standby after its changes, so the standby keeps its recent history. */
@@ -109,7 +109,7 @@ final class Replay {
           .setHeldMillis(nowMillis);
       journal.standby(standby.build());
     }
-    journal.holdForStandby(standby.getHeldRevision(), nowMillis);
+    journal.holds.holdForStandby(standby.getHeldRevision(), nowMillis);
   }
 
   private void write(ReplayRequest request) {
@@ -118,7 +118,7 @@ final class Replay {
       return;
     }
     // Without a hold, no record becomes a row.
-    journal.dropHolds();
+    journal.holds.dropAll();
     for (var entry : request.getRecordsList()) {
       write(entry);
       if (entry.getSequence() != 0) {

@@ -145,7 +145,7 @@ final class Revisions {
     tenants.write(key, version, previous, tenant);
     state.write(key, version, previous);
     if (changes == 0) {
-      journal.author(version.mod(), user, cause, expiry);
+      journal.authors.note(version.mod(), user, cause, expiry);
     }
     if (told != null) {
       told.add(change(key, version, previous));

@@ -61,7 +61,7 @@ final class RoleChanges {
     if (command.hasDemotion()
         && change.entry().isPresent()
         && !demotion.getEndsRecord()
-        && !journal.keepOneBackup(demotion.getTimeMillis())) {
+        && !journal.holds.keepOneBackup(demotion.getTimeMillis())) {
       return new Outcome.Failed(SEVERAL_BACKUPS);
     }
     boolean wasPrimary = journal.roleRefusal() == null;
@@ -94,11 +94,11 @@ final class RoleChanges {
   }
 
   private void open(Promotion request, StandbyState after) {
-    journal.dropGroup();
+    journal.group.drop();
     if (request.getForce()) {
       skipRevisions(after.getFailover());
     } else {
-      journal.holdForStandby(revision, request.getTimeMillis());
+      journal.holds.holdForStandby(revision, request.getTimeMillis());
     }
   }
 
@@ -132,7 +132,7 @@ final class RoleChanges {
   Outcome refuse(InstallRequest request) {
     var refusal = ReplayChecks.refusal(request, journal.state());
     if (refusal == null) {
-      journal.dropGroup();
+      journal.group.drop();
     }
     return new Outcome.Failed(refusal == null ? UNUSABLE_SNAPSHOT : refusal);
   }
