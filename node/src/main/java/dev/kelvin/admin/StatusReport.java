@@ -1,5 +1,4 @@
 package dev.kelvin.admin;
-import dev.kelvin.store.HoldReport;
 
 import com.google.common.collect.Maps;
 import dev.kelvin.commandline.Version;
@@ -14,6 +13,7 @@ import dev.kelvin.proto.care.State;
 import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.care.StatusResponse;
 import dev.kelvin.proto.care.Vitals;
+import dev.kelvin.store.HoldReport;
 import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Standbys;
 import dev.kelvin.store.snapshot.RevisionBump;
@@ -113,7 +113,7 @@ public final class StatusReport {
         .setCommitIndex(raft.commit())
         .setAppliedIndex(raft.applied())
         .setShortOfSpace(group.replica().space().isShort())
-        .setDiskReserveBytes(config.storage().reserve().bytes(group.store().sizes()))
+        .setDiskReserveBytes(config.storage().reserve().bytes(group.store().files().sizes()))
         .setShortcuts(group.replica().meter().takesShortcuts())
         .putAllClockOffsetsMillis(
             Maps.filterValues(node.peerMeters().clocks().offsetsMillis(), offset -> offset != 0))

@@ -4,7 +4,7 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.CompactionRequest;
 import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.replica.Replica;
-import dev.kelvin.store.Reader;
+import dev.kelvin.store.ChangeReader;
 import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.model.Outcome;
 import dev.kelvin.store.model.RevisionSkips;
@@ -40,7 +40,7 @@ public final class Compactor {
 
   private final AutoCompaction config;
   private final Replica replica;
-  private final Reader reader;
+  private final ChangeReader reader;
   private final Executor executor;
   private final LongSupplier clock;
 
@@ -67,7 +67,7 @@ public final class Compactor {
   public Compactor(
       AutoCompaction config,
       Replica replica,
-      Reader reader,
+      ChangeReader reader,
       Executor executor,
       LongSupplier clock) {
     this.config = config;

@@ -178,7 +178,7 @@ public final class RaftGroup implements AutoCloseable {
                     .getFirst(),
             loops,
             replication.snapshotBytesPerSecond(),
-            store::verify,
+            store.files()::verify,
             delivery,
             noStream,
             peerMeters,
@@ -236,8 +236,10 @@ public final class RaftGroup implements AutoCloseable {
     var journal = new JournalUpkeep(replica, store, room, storage.quotaBytes());
     LongConsumer inlining =
         freeBytes ->
-            store.inlineValues(
-                store.sizes().hasRoomForInlineValues(freeBytes, storage.quotaBytes()));
+            store
+                .files()
+                .inlineValues(
+                    store.files().sizes().hasRoomForInlineValues(freeBytes, storage.quotaBytes()));
     inlining.accept(room.getAsLong() - store.sizeOnDisk());
     // The reserve keeps merges within a given size. A node that is beyond it gets back only by
     // them.
@@ -248,7 +250,7 @@ public final class RaftGroup implements AutoCloseable {
         new DiskSpaceMonitor(
             directory.path().toString(),
             volume::usableBytes,
-            () -> storage.reserve().bytes(store.sizes()),
+            () -> storage.reserve().bytes(store.files().sizes()),
             replication.logRetentionBytes(),
             replica.space(),
             roomBytes -> {
@@ -386,7 +388,7 @@ public final class RaftGroup implements AutoCloseable {
   /** Returns the size that the store can reach until only the reserve is left on the disk. */
   private static long room(Store store, Volume volume, DiskReserve reserve) {
     try {
-      var sizes = store.sizes();
+      var sizes = store.files().sizes();
       long free = volume.usableBytes() - reserve.bytes(sizes);
       return sizes.totalBytes() + Math.max(0, free);
     } catch (IOException e) {

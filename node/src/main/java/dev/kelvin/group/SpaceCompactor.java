@@ -121,7 +121,7 @@ final class SpaceCompactor implements AutoCloseable {
       return true;
     }
     long now = clock.getAsLong();
-    var sizes = store.sizes();
+    var sizes = store.files().sizes();
     long quotaRoom = quotaBytes - sizes.inUseBytes();
     long room = Math.min(diskRoomBytes, quotaRoom);
     long capacity =
@@ -163,19 +163,20 @@ final class SpaceCompactor implements AutoCloseable {
     long present = store.revision();
     if (history.revision() < present) {
       history.add(
-          store.replacedAfter(history.revision(), Math.clamp(stepBytes, 1, MAX_READ_BYTES)),
+          store.files().replacedAfter(history.revision(), Math.clamp(stepBytes, 1, MAX_READ_BYTES)),
           stepBytes);
     }
     return history.revision() >= present;
   }
 
   private long fileBytes(long rowBytes) {
-    return (long) (rowBytes * store.compression());
+    return (long) (rowBytes * store.files().compression());
   }
 
   private void compact(long keptBytes, long freeBytes) {
     long revision =
-        history.revisionLeaving((long) ((keptBytes + freeBytes) / 3.0 / store.compression()));
+        history.revisionLeaving(
+            (long) ((keptBytes + freeBytes) / 3.0 / store.files().compression()));
     if (compacting.isDone() && revision > store.compactRevision()) {
       var request = CompactionRequest.newBuilder().setRevision(revision).build();
       compacting =

@@ -105,11 +105,11 @@ final class Scrubber implements AutoCloseable {
 
   private long verifyTables() {
     long bytes = 0;
-    for (var file : group.store().tableFiles()) {
+    for (var file : group.store().files().tableFiles()) {
       try {
-        group.store().verifyOnDisk(file);
+        group.store().files().verifyOnDisk(file);
       } catch (StoreException e) {
-        if (group.store().tableFiles().contains(file)) {
+        if (group.store().files().tableFiles().contains(file)) {
           throw e;
         }
       }

@@ -98,11 +98,11 @@ public final class Defragmentation implements AutoCloseable {
   }
 
   private synchronized void measure() {
-    store.measure();
+    store.files().measure();
   }
 
   private boolean wastesTooMuch(long diskRoomBytes) {
-    var sizes = store.sizes();
+    var sizes = store.files().sizes();
     long room =
         quotaBytes > 0 ? Math.min(diskRoomBytes, quotaBytes - sizes.totalBytes()) : diskRoomBytes;
     // etcd's alert for fragmentation fires when as much is wasted as is in use.
@@ -163,7 +163,7 @@ public final class Defragmentation implements AutoCloseable {
   private Optional<ApiError> reclaim(boolean forUser) {
     var level = forUser ? Logger.Level.INFO : Logger.Level.DEBUG;
     long revision = store.physicallyCompacted();
-    var before = store.sizes();
+    var before = store.files().sizes();
     try {
       if (usable.bytes() < before.mergeBytes()) {
         LOG.warnf(
@@ -172,7 +172,7 @@ public final class Defragmentation implements AutoCloseable {
         return Optional.of(ApiError.NO_ROOM_TO_DEFRAGMENT);
       }
       LOG.logf(level, "defragment: begun, %d bytes on disk", before.totalBytes());
-      if (!store.reclaim(forUser)) {
+      if (!store.files().reclaim(forUser)) {
         LOG.log(level, "defragment: given up, as the store is closed or replaced");
         return STOPPED;
       }

@@ -1,7 +1,7 @@
 package dev.kelvin.watch;
 
 import dev.kelvin.proto.mvccpb.KeyValue;
-import dev.kelvin.store.Reader;
+import dev.kelvin.store.ChangeReader;
 import dev.kelvin.store.model.Change;
 import dev.kelvin.store.model.ChangesRead;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import java.util.function.Function;
  */
 final class CatchUp {
   private final Watches watches;
-  private final Reader reader;
+  private final ChangeReader reader;
   private final Delivery first;
   private final List<Delivery> deliveries = new ArrayList<>();
 
@@ -38,7 +38,7 @@ final class CatchUp {
   /** First change that was not visited; null if the scan reached the last change. */
   private Change stop;
 
-  CatchUp(Watches watches, Reader reader, List<Watcher> group) {
+  CatchUp(Watches watches, ChangeReader reader, List<Watcher> group) {
     this.watches = watches;
     this.reader = reader;
     group.forEach(watcher -> deliveries.add(new Delivery(watches, watcher)));

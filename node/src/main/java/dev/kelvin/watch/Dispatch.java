@@ -1,6 +1,6 @@
 package dev.kelvin.watch;
 
-import dev.kelvin.store.Reader;
+import dev.kelvin.store.ChangeReader;
 import dev.kelvin.store.model.Change;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -77,7 +77,7 @@ final class Dispatch {
    * Builds the events, up to the limit of memory. Reads previous values from the store, so no lock
    * must be held.
    */
-  void prepare(Reader reader) {
+  void prepare(ChangeReader reader) {
     long bytes = 0;
     for (var range : ranges.values()) {
       for (var event : range.events) {

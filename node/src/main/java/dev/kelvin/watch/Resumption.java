@@ -1,7 +1,7 @@
 package dev.kelvin.watch;
 
 import com.google.common.collect.Maps;
-import dev.kelvin.store.Reader;
+import dev.kelvin.store.ChangeReader;
 import dev.kelvin.store.model.CompactedChanges;
 import dev.kelvin.store.model.RevisionSkips;
 import java.util.Collections;
@@ -22,9 +22,9 @@ final class Resumption {
   private static final int MAX_SCANS = 256;
 
   private final Watches watches;
-  private final Reader reader;
+  private final ChangeReader reader;
 
-  Resumption(Watches watches, Reader reader) {
+  Resumption(Watches watches, ChangeReader reader) {
     this.watches = watches;
     this.reader = reader;
   }

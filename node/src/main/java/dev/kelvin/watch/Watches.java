@@ -6,7 +6,7 @@ import dev.kelvin.memory.Pools;
 import dev.kelvin.owner.Ledger;
 import dev.kelvin.owner.Owner;
 import dev.kelvin.owner.Usage;
-import dev.kelvin.store.Reader;
+import dev.kelvin.store.ChangeReader;
 import dev.kelvin.store.model.Change;
 import dev.kelvin.store.model.ChangeListener;
 import dev.kelvin.task.RepeatedWarning;
@@ -51,7 +51,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
 
   private static final int FEW_WATCHES = 1000;
 
-  private final Reader reader;
+  private final ChangeReader reader;
   private final WatchLimits limits;
   private final ChangeQueue queue;
   private final Semaphore dispatchDue = new Semaphore(0);
@@ -101,7 +101,7 @@ public final class Watches implements ChangeListener, AutoCloseable {
   /**
    * @param reader reads the store that calls {@link #changed}
    */
-  public Watches(Reader reader, WatchLimits limits) {
+  public Watches(ChangeReader reader, WatchLimits limits) {
     this.reader = reader;
     this.limits = limits;
 

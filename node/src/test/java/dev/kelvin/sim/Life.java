@@ -79,7 +79,7 @@ final class Life implements ReplicaEvents {
       throw e;
     }
     sabotaged = new CheckedReads(world.sabotage().replica(replica), store, world.invariants());
-    store.inlineValues(true);
+    store.files().inlineValues(true);
     front = new SimServer(sabotaged, store, this::answer);
     lessor =
         world.leasing() == null

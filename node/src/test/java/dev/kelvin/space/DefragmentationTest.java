@@ -87,7 +87,7 @@ class DefragmentationTest {
       assertTrue(store.hasHousekeeping() || store.physicallyCompacted() == 100);
     }
     assertEquals(Optional.empty(), first.get(20, TimeUnit.SECONDS));
-    assertTrue(store.sizeOnDisk() < before / 4, store.sizes()::toString);
+    assertTrue(store.sizeOnDisk() < before / 4, store.files().sizes()::toString);
     assertEquals(Optional.empty(), second.get(20, TimeUnit.SECONDS));
   }
 
@@ -97,7 +97,7 @@ class DefragmentationTest {
       assertTrue(store.compactRevision() == 100);
     }
     long before = store.sizeOnDisk();
-    usable = store.sizes().mergeBytes() - 1;
+    usable = store.files().sizes().mergeBytes() - 1;
     assertEquals(
         Optional.of(ApiError.NO_ROOM_TO_DEFRAGMENT),
         defragmentation.begin().get(20, TimeUnit.SECONDS));
@@ -110,13 +110,13 @@ class DefragmentationTest {
   @Test
   void removedRowsAreNotInUseAndTheirSpaceComesBackWhenRoomIsScarce() throws Exception {
     store.flush();
-    store.measure();
+    store.files().measure();
     long before = store.sizeOnDisk();
     assertTrue(store.sizeInUse() > before * 0.9);
     while (store.housekeep()) {
       assertEquals(100, store.compactRevision());
     }
-    assertTrue(store.sizeInUse() < before / 2, store.sizes()::toString);
+    assertTrue(store.sizeInUse() < before / 2, store.files().sizes()::toString);
     defragmentation.look(4 * before, false);
     assertFalse(looks.await(100, TimeUnit.MILLISECONDS), "begun although there is room");
     defragmentation.look(before, false);
@@ -135,7 +135,7 @@ class DefragmentationTest {
       feed.apply();
       store.flush();
     }
-    store.measure();
-    assertTrue(store.sizeInUse() > store.sizeOnDisk() * 0.98, store.sizes()::toString);
+    store.files().measure();
+    assertTrue(store.sizeInUse() > store.sizeOnDisk() * 0.98, store.files().sizes()::toString);
   }
 }

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.memory.MemoryPlan;
-import dev.kelvin.testing.Tmpfs;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.etcdserverpb.TxnResponse;
@@ -17,6 +16,7 @@ import dev.kelvin.store.model.NoSpaceException;
 import dev.kelvin.store.model.Outcome;
 import dev.kelvin.store.rocks.FileStoreDirectory;
 import dev.kelvin.store.rocks.StoreConfig;
+import dev.kelvin.testing.Tmpfs;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -98,7 +98,7 @@ class FullDiskStoreTest {
         store.flush();
       }
       disk.fill(0);
-      assertThrows(NoSpaceException.class, () -> store.reclaim(false));
+      assertThrows(NoSpaceException.class, () -> store.files().reclaim(false));
       disk.free();
       feed.add(put("later", "v"));
       whenThereIsSpace(feed::apply);

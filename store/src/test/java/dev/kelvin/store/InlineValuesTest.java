@@ -92,7 +92,7 @@ class InlineValuesTest {
 
   private Store open() {
     var opened = Store.open(directory, StoreConfig.simulated());
-    opened.inlineValues(true);
+    opened.files().inlineValues(true);
     return opened;
   }
 
@@ -221,7 +221,7 @@ class InlineValuesTest {
   @Test
   void oneReadConvertsAllKeysIfThereIsRoom() throws RocksDBException {
     var random = fillAsEarlierRelease();
-    store.inlineValues(false);
+    store.files().inlineValues(false);
     feed.read(Feed.range("k500", ""));
     finishHousekeeping();
     assertEquals(0, visitEarlierRelease(random));

@@ -40,7 +40,7 @@ class ReadCostTest {
 
   @BeforeEach
   void count(@TempDir Path path) throws RocksDBException {
-    store.inlineValues(true);
+    store.files().inlineValues(true);
     counting = RocksDB.open(path.toString());
     counting.setPerfLevel(PerfLevel.ENABLE_COUNT);
     counts = counting.getPerfContext();

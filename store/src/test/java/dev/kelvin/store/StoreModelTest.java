@@ -33,7 +33,7 @@ class StoreModelTest {
     try {
       var feed = new Feed(store);
       for (int round = 0; round < 150; round++) {
-        store.inlineValues(round % 20 < 15);
+        store.files().inlineValues(round % 20 < 15);
         var expected = new ArrayList<Outcome>();
         long first = log.size() + 1;
         for (int i = 1 + random.nextInt(8); i > 0; i--) {
