@@ -65,6 +65,9 @@
     <zstd-jni.version>1.6.0-3</zstd-jni.version>
     <jagged.version>1.0.0</jagged.version>
     <cron-utils.version>9.2.1</cron-utils.version>
+    <commons-io.version>2.22.0</commons-io.version>
+    <prometheus.version>1.10.0</prometheus.version>
+    <awaitility.version>4.4.0</awaitility.version>
     <selenium.version>4.55.0</selenium.version>
     <!-- For the console. htm includes Preact. -->
     <htm.version>3.1.1</htm.version>
@@ -371,6 +374,31 @@
         <artifactId>kelvin-backup</artifactId>
         <version>${project.version}</version>
         <type>pom</type>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.awaitility</groupId>
+        <artifactId>awaitility</artifactId>
+        <version>${awaitility.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-model</artifactId>
+        <version>${prometheus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-config</artifactId>
+        <version>${prometheus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+        <version>${prometheus.version}</version>
       </dependency>
       <dependency>
         <groupId>software.amazon.awssdk</groupId>

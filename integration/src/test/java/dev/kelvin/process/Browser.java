@@ -1,12 +1,12 @@
 package dev.kelvin.process;
-import dev.kelvin.testing.Tools;
 
 import dev.kelvin.checker.process.FreePorts;
+import dev.kelvin.checker.process.Poll;
+import dev.kelvin.testing.Tools;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.logging.Level;
@@ -124,13 +124,10 @@ final class Browser implements AutoCloseable {
   }
 
   void await(String what, BooleanSupplier condition) {
-    long began = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - began > PATIENCE.toNanos()) {
-        throw new AssertionError("no " + what + "; the page has " + texts("#app") + errors());
-      }
-      LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-    }
+    Poll.until(
+        () -> what + "; the page has " + texts("#app") + errors(),
+        PATIENCE,
+        condition::getAsBoolean);
   }
 
   /**

@@ -1,13 +1,21 @@
 package dev.kelvin.backup.writer;
 
 import dev.kelvin.backup.Reason;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Instant;
 import org.jspecify.annotations.NullMarked;
 
 /** The status of a writer in the text format of Prometheus. What is not known is left out. */
 @NullMarked
 final class WriterMetrics {
-  private final StringBuilder text = new StringBuilder();
+  private static final String PREFIX = "kelvin_backup_";
+
+  private final MetricSnapshots.Builder all = MetricSnapshots.builder();
 
   private WriterMetrics() {}
 
@@ -20,7 +28,12 @@ final class WriterMetrics {
     metrics.add("snapshots", "Snapshots of the timeline, up to 100.", status.snapshots().size());
     metrics.add("gaps", "Gaps of the timeline, up to 100.", status.gaps().size());
     metrics.add("stored_bytes", "Size of the timeline in the target.", status.storedBytes());
-    metrics.add("failures_total", "Failed tries of the writer.", status.failures());
+    metrics.all.metricSnapshot(
+        CounterSnapshot.builder()
+            .name(PREFIX + "failures")
+            .help("Failed tries of the writer.")
+            .dataPoint(CounterDataPointSnapshot.builder().value((double) status.failures()).build())
+            .build());
     metrics.add("warnings", "Warnings in the status.", status.warnings().size());
     metrics.add(
         "unrelated_timelines",
@@ -47,7 +60,7 @@ final class WriterMetrics {
       metrics.add(
           "last_test_success", "1 if the last test restore found no fault.", test.ok() ? 1 : 0);
     }
-    return metrics.text.toString();
+    return PrometheusTextFormatWriter.create().toDebugString(metrics.all.build());
   }
 
   private void addTime(String name, String help, Instant time) {
@@ -55,12 +68,11 @@ final class WriterMetrics {
   }
 
   private void add(String name, String help, Number value) {
-    text.append(
-        "# HELP %1$s %2$s\n# TYPE %1$s %3$s\n%1$s %4$s\n"
-            .formatted(
-                "kelvin_backup_" + name,
-                help,
-                name.endsWith("_total") ? "counter" : "gauge",
-                value));
+    all.metricSnapshot(
+        GaugeSnapshot.builder()
+            .name(PREFIX + name)
+            .help(help)
+            .dataPoint(GaugeDataPointSnapshot.builder().value(value.doubleValue()).build())
+            .build());
   }
 }

@@ -590,7 +590,7 @@ class BackupChainIT {
     harm(backup.files(".db.zst").getFirst(), "damaged");
     try (var writer = new WriterProcess(backup)) {
       writer.awaitReason("TestRestoreFailed");
-      assertTrue(writer.get("/metrics").contains("\nkelvin_backup_last_test_success 0\n"));
+      assertTrue(writer.get("/metrics").contains("\nkelvin_backup_last_test_success 0.0\n"));
       writer.await("mended", () -> writer.status().getAsJsonArray("snapshots").size() > 1);
     }
     assertEquals(nodes.state(), backup.restore());

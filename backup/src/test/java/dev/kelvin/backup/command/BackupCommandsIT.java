@@ -14,7 +14,6 @@ import dev.kelvin.client.Client;
 import dev.kelvin.client.Credentials;
 import dev.kelvin.client.Endpoint;
 import dev.kelvin.client.Method;
-import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import java.io.IOException;
@@ -289,7 +288,7 @@ class BackupCommandsIT {
         writer.awaitReason("Running");
         writer.await(
             "tested",
-            () -> writer.get("/metrics").contains("\nkelvin_backup_last_test_success 1\n"));
+            () -> writer.get("/metrics").contains("\nkelvin_backup_last_test_success 1.0\n"));
         nodes.put("key", "just before the end");
         assertEquals(0, writer.stop());
       }

@@ -1,6 +1,9 @@
 package dev.kelvin.backup.command;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.kelvin.checker.process.FreePorts;
+import dev.kelvin.checker.process.Poll;
 import dev.kelvin.checker.process.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,10 +12,8 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /** A process that listens on a port of loopback. It can be killed and started again. */
@@ -54,12 +55,15 @@ class Daemon implements AutoCloseable {
   }
 
   final void await(String what, Duration limit, BooleanSupplier condition) throws Exception {
-    var deadline = Instant.now().plus(limit);
-    while (!condition.getAsBoolean()) {
-      if (process.waitFor(100, TimeUnit.MILLISECONDS) || Instant.now().isAfter(deadline)) {
-        throw new AssertionError("not " + what + "\n" + output());
-      }
-    }
+    Poll.until(
+        () -> what + "\n" + output(),
+        limit,
+        () -> {
+          boolean alive = process.isAlive();
+          boolean holds = condition.getAsBoolean();
+          assertTrue(holds || alive, () -> "not " + what + "\n" + output());
+          return holds;
+        });
   }
 
   final String output() {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 
 /** A command that runs in the background, with its output in a file. */
 public record Agent(Process process, Path log) implements Closeable {
@@ -16,8 +17,8 @@ public record Agent(Process process, Path log) implements Closeable {
   }
 
   /** Waits for something that the command brings about. */
-  public void await(String what, Poll.Condition<IOException> condition) throws IOException {
-    Poll.until(() -> what, PATIENCE, () -> !process.isAlive() || condition.holds());
+  public void await(String what, Callable<Boolean> condition) throws IOException {
+    Poll.until(() -> what, PATIENCE, () -> !process.isAlive() || condition.call());
     if (!process.isAlive()) {
       throw new IllegalStateException("ended before " + what + ": " + Files.readString(log));
     }

@@ -1,19 +1,16 @@
 package dev.kelvin.checker.process;
 
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.NullMarked;
 
 /** Waits for a state that no event announces. */
 @NullMarked
 public final class Poll {
   private static final Duration PAUSE = Duration.ofMillis(10);
-
-  /** Looks at the state once. */
-  public interface Condition<E extends Exception> {
-    boolean holds() throws E;
-  }
 
   private Poll() {}
 
@@ -23,14 +20,17 @@ public final class Poll {
    * @param what describes the condition, and what was seen instead
    * @throws IllegalStateException if it does not hold in time
    */
-  public static <E extends Exception> void until(
-      Supplier<String> what, Duration limit, Condition<E> condition) throws E {
-    long deadline = System.nanoTime() + limit.toNanos();
-    while (!condition.holds()) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new IllegalStateException("not within " + limit + ": " + what.get());
-      }
-      LockSupport.parkNanos(PAUSE.toNanos());
+  public static void until(Supplier<String> what, Duration limit, Callable<Boolean> condition) {
+    try {
+      Awaitility.await()
+          .pollInSameThread()
+          .dontCatchUncaughtExceptions()
+          .pollDelay(Duration.ZERO)
+          .pollInterval(PAUSE)
+          .atMost(limit)
+          .until(condition);
+    } catch (ConditionTimeoutException e) {
+      throw new IllegalStateException("not within " + limit + ": " + what.get(), e);
     }
   }
 }

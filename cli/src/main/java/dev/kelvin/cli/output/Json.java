@@ -1,9 +1,10 @@
 package dev.kelvin.cli.output;
-import dev.kelvin.text.Bytes;
 
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.google.protobuf.ByteString;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
 import dev.kelvin.proto.mvccpb.KeyValue;
+import dev.kelvin.text.Bytes;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -16,11 +17,11 @@ import java.util.function.Consumer;
 public final class Json {
   private final StringBuilder text = new StringBuilder("{");
 
-  static Json withHeader(ResponseHeader header) {
+  public static Json withHeader(ResponseHeader header) {
     return withHeader(header, false);
   }
 
-  static Json withHeader(ResponseHeader header, boolean hexIds) {
+  public static Json withHeader(ResponseHeader header, boolean hexIds) {
     return new Json().object("header", h -> h.header(header, hexIds));
   }
 
@@ -28,7 +29,7 @@ public final class Json {
    * Begins an object that contains the fields of the header directly. etcdctl uses this form for
    * answers about leases.
    */
-  static Json besideHeader(ResponseHeader header) {
+  public static Json besideHeader(ResponseHeader header) {
     return new Json().header(header, false);
   }
 
@@ -47,7 +48,7 @@ public final class Json {
     return this;
   }
 
-  Json number(String name, long value) {
+  public Json number(String name, long value) {
     if (value != 0) {
       name(name).text.append(value);
     }
@@ -60,12 +61,12 @@ public final class Json {
     return this;
   }
 
-  Json none(String name) {
+  public Json none(String name) {
     name(name).text.append("null");
     return this;
   }
 
-  Json unsigned(String name, long value) {
+  public Json unsigned(String name, long value) {
     if (value != 0) {
       name(name).text.append(Long.toUnsignedString(value));
     }
@@ -73,11 +74,11 @@ public final class Json {
   }
 
   /** Adds the ID of a cluster or a member, as a number or as a hexadecimal string. */
-  Json id(String name, long id, boolean hex) {
+  public Json id(String name, long id, boolean hex) {
     return hex ? always(name, Bytes.id(id)) : unsigned(name, id);
   }
 
-  Json flag(String name, boolean value) {
+  public Json flag(String name, boolean value) {
     if (value) {
       name(name).text.append("true");
     }
@@ -115,14 +116,14 @@ public final class Json {
     return this;
   }
 
-  Json bytes(String name, ByteString value) {
+  public Json bytes(String name, ByteString value) {
     if (!value.isEmpty()) {
       name(name).text.append('"').append(base64(value)).append('"');
     }
     return this;
   }
 
-  static String base64(ByteString value) {
+  public static String base64(ByteString value) {
     return Base64.getEncoder().encodeToString(value.toByteArray());
   }
 
@@ -155,7 +156,7 @@ public final class Json {
     return this;
   }
 
-  static void keyValue(Json json, KeyValue kv) {
+  public static void keyValue(Json json, KeyValue kv) {
     json.bytes("key", kv.getKey())
         .number("create_revision", kv.getCreateRevision())
         .number("mod_revision", kv.getModRevision())
@@ -165,19 +166,7 @@ public final class Json {
   }
 
   private void quote(String value) {
-    text.append('"');
-    for (int i = 0; i < value.length(); i++) {
-      char c = value.charAt(i);
-      if (c == '"' || c == '\\') {
-        text.append('\\').append(c);
-      } else if (c < ' ') {
-        text.append("\\u00")
-            .append(Character.forDigit(c >> 4, 16))
-            .append(Character.forDigit(c & 15, 16));
-      } else {
-        text.append(c);
-      }
-    }
+    JsonStringEncoder.getInstance().quoteAsString(value, text.append('"'));
     text.append('"');
   }
 

@@ -1,5 +1,6 @@
 package dev.kelvin.app.logging;
 
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import dev.kelvin.app.options.LogFormat;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -80,24 +81,7 @@ public final class JsonLogs extends ExtFormatter {
   }
 
   private static void string(StringBuilder line, String value) {
-    line.append('"');
-    for (int i = 0; i < value.length(); i++) {
-      char c = value.charAt(i);
-      switch (c) {
-        case '"' -> line.append("\\\"");
-        case '\\' -> line.append("\\\\");
-        case '\n' -> line.append("\\n");
-        case '\t' -> line.append("\\t");
-        case '\r' -> line.append("\\r");
-        default -> {
-          if (c < ' ') {
-            line.append(String.format("\\u%04x", (int) c));
-          } else {
-            line.append(c);
-          }
-        }
-      }
-    }
+    JsonStringEncoder.getInstance().quoteAsString(value, line.append('"'));
     line.append('"');
   }
 }
