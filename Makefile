@@ -15,10 +15,9 @@ RUN_TESTS = @JAVA_HOME="$(JDK)" scripts/run-tests $(GROUP:%=%/)$@
 # Runs tests of the node and of backups as they were built last. The phase only lets the modules find each other.
 NODE_TESTS = $(RUN_TESTS) -pl integration -am test-compile -Dmaven.main.skip -Dprotobuf.skip -Dspotless.check.skip \
   failsafe:integration-test@alone failsafe:integration-test@beside-others failsafe:verify
-E2E_TESTS = $(RUN_TESTS) -Pe2e -pl e2e -am verify -Dtest=none $(E2E_OPTIONS)
-ALL_TAGS = '-Dkelvin.test.tags=any() | none()'
-# Long tests that test-slow and e2e leave out. The groups have them, and so has `make soak`.
-TURNS = turn-perf turn-heap turn-operator-faults turn-many-clusters turn-api-server
+E2E_TESTS = $(RUN_TESTS) -Pe2e -pl e2e -am verify -Dtest=none '-Dkelvin.test.tags=$(TAGS)' $(E2E_OPTIONS)
+# The long tests have the tag release. test-slow and e2e run them only as part of a group.
+TAGS = $(if $(GROUP),any() | none(),!release)
 
 # Simulation: how many fresh seeds, or the one to replay.
 SEEDS ?= 1000
@@ -43,7 +42,7 @@ VERSION ?=
 
 .DEFAULT_GOAL := help
 .PHONY: help run test test-all test-group test-slow test-packages compatibility soak sim chaos differential fuzz bench image package install \
-  charts release e2e manifests references format clean jdk last-release turn turn-builds $(TURNS)
+  charts release e2e manifests references format clean jdk last-release turn
 
 help: ## lists the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -83,7 +82,7 @@ turn: ## runs the group of slow tests whose turn it is, by the files of the last
 
 test-slow: jdk ## runs the slower tests of nodes, with short forms of chaos, differential and fuzz
 	$(BUILD) -pl integration -am
-	$(NODE_TESTS) '-Dit.test=$(if $(TEST),$(TEST),*IT,*Test)' '-Dkelvin.test.tags=slow & !release'
+	$(NODE_TESTS) '-Dit.test=$(if $(TEST),$(TEST),*IT,*Test)' '-Dkelvin.test.tags=slow & ($(TAGS))'
 
 test-packages: jdk ## installs the archive and the Debian package in containers without Java (needs Docker)
 	$(BUILD) -pl backup -am
@@ -96,29 +95,16 @@ compatibility: jdk ## upgrades a cluster of the last release to this build, and 
 	$(BUILD) -pl integration -am
 	$(NODE_TESTS) -Dit.test=RollingUpgrade
 
-soak: sim chaos differential fuzz $(TURNS) ## runs sim, chaos, differential, fuzz, the long forms of other tests, and all turns
+soak: sim chaos differential fuzz test-all ## runs sim, chaos, differential, fuzz, every other test, and the long forms of some
 	$(RUN_TESTS) -pl integration,operator -am verify \
 	  -Dtest=CopiesTest,RandomNetworkTest,DurableLogTest,FullDiskTest,ModelClusterTest,PrimariesTest -Dkelvin.primaries.seeds=30000 \
 	  -Draft.seeds=$(SEEDS) -Dkelvin.log.seeds=$(SEEDS) -Dkelvin.operator.seeds=$(SEEDS) -Dkelvin.copies.seeds=100 \
 	  -Dit.test=PlannedChangesIT,BackupFaultsIT,DamagedTargetIT,BalancedBackupIT,SwitchoverIT -Dkelvin.standby.seeds=10 \
 	  -Dkelvin.gaps.seeds=50 -Dkelvin.idle.seconds=660 -Dkelvin.stops=10 -Dkelvin.outage.seconds=60 -Dkelvin.damage.seeds=1000
 	for form in mebibytes=512 mebibytes=2048 values=10; do \
-	  $(NODE_TESTS) $(ALL_TAGS) -Dit.test=SmallVolumeIT -Dkelvin.volume.$$form || exit; done
+	  $(NODE_TESTS) -Dit.test=SmallVolumeIT -Dkelvin.volume.$$form || exit; done
 	@$(MAKE) --no-print-directory e2e TEST=ApiServerIT,ThreeNodesIT \
 	  E2E_OPTIONS='-Dkelvin.migration.objects=10000 -Dkelvin.check.rate=100'
-
-turn-perf: TURN = -Dit.test='EtcdctlToolsIT\#theSmallLoadOfCheckPerfPasses'
-turn-heap: TURN = -Dit.test='FullMemoryIT\#allKindsOfClientsFillANodeWithAGivenHeap'
-turn-perf turn-heap: jdk
-	$(BUILD) -pl integration -am
-	$(NODE_TESTS) $(ALL_TAGS) $(TURN)
-
-turn-operator-faults: TURN = OperatorFaultsIT
-turn-many-clusters: TURN = ManyClustersIT
-turn-api-server: TURN = ApiServerIT\#objectsAreCreatedAboutAsFastAsOnEtcd
-turn-builds: TURN = ImagesIT\#dockerBuildsTheImageFromTheUrlOfARepository,PackagesIT\#theSameBuildGivesTheSamePackages
-turn-operator-faults turn-many-clusters turn-api-server turn-builds:
-	@$(MAKE) --no-print-directory e2e 'TEST=$(TURN)' "E2E_OPTIONS=$(ALL_TAGS)" GROUP=$(GROUP:%=%/)$@
 
 sim: jdk ## simulates clusters with faults: SEEDS=1000 clusters, or one again with SEED=n
 	@$(MVN) -pl node -am test-compile

@@ -1,5 +1,4 @@
 package dev.kelvin.process;
-import dev.kelvin.testing.Tools;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.kelvin.checker.process.NodeProcess;
+import dev.kelvin.testing.Tools;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -308,7 +308,7 @@ class EtcdctlToolsIT {
     assertTrue(of(0).ok("check", "datascale", "--auto-compact").contains("PASS: Approximate"));
   }
 
-  /** A minute of load, so only {@code make soak} runs it. */
+  /** A minute of load, so it runs only with its group. */
   @Tag("release")
   @Test
   void theSmallLoadOfCheckPerfPasses() throws Exception {
