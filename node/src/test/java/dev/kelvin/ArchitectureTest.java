@@ -37,7 +37,7 @@ class ArchitectureTest {
   private static final List<String> ROOMS =
       List.of(
           "app",
-          "api",
+          "server",
           "login",
           "runtime",
           "admin",

@@ -73,7 +73,7 @@ class ManualTest {
   @Test
   void everySymptomIsATextOfTheCode() throws IOException {
     var sources = new StringBuilder();
-    for (var module : List.of("api", "cli", "node", "operator")) {
+    for (var module : List.of("api", "cli", "store", "node", "operator")) {
       for (var file : files(ROOT.resolve(module + "/src/main"), ".java")) {
         sources.append(Files.readString(file));
       }

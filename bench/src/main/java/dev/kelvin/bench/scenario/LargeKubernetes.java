@@ -90,7 +90,7 @@ public final class LargeKubernetes {
       }
       try {
         servers.during(() -> compact(1));
-        ownMemory("the same on a full machine, MiB");
+        ownMemory("memory of a member on a full machine, MiB");
       } finally {
         loops.shutdownNow();
       }
