@@ -118,8 +118,10 @@ class ConsoleTenantsIT {
         """
         const real = fetch;
         let due;
+        window.refusals = 0;
         window.fetch = async (url, request) => {
           if (!url.endsWith("console/folder") || Date.now() >= (due ??= Date.now() + 1000)) return real(url, request);
+          window.refusals++;
           const message = "kelvin: tenant shop reads too fast: its limit is 1 B a second on each member; try again in 2 s";
           return Response.json({ code: 8, message }, { status: 429 });
         }\
@@ -127,6 +129,7 @@ class ConsoleTenantsIT {
     browser.click("waits/");
     browser.awaitText(".notice", "Tenant shop reads too fast");
     browser.awaitTexts("tbody .entry", "key");
+    assertEquals(1L, browser.driver.executeScript("return window.refusals"));
   }
 
   @Test

@@ -1,6 +1,4 @@
 package dev.kelvin.process;
-import dev.kelvin.testing.Finished;
-import dev.kelvin.testing.Tools;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
@@ -9,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.proto.etcdserverpb.AlarmRequest;
 import dev.kelvin.proto.etcdserverpb.AlarmType;
+import dev.kelvin.testing.Finished;
+import dev.kelvin.testing.Tools;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -340,6 +340,7 @@ class OwnEtcdctlIT {
             """)
             .lines()
             .toList();
+    assertEquals(2, lines.size(), lines::toString);
     assertEquals(lines.getFirst(), lines.getLast());
   }
 }
