@@ -62,10 +62,6 @@ spec:
       name: Age
       priority: 0
       type: date
-    - jsonPath: .status.clusterFormat
-      name: Format
-      priority: 1
-      type: integer
     - jsonPath: .status.backup.restorableTo.time
       name: Backed-Up
       priority: 1
@@ -103,7 +99,7 @@ spec:
                   to log in unless enabled is false. The Secret NAME-app has all that
                   an application needs, and NAME-root has the password of root. If
                   you remove this field or one of its own, the cluster keeps what
-                  it has. Needs members of 0.2.0 or later.
+                  it has.
                 properties:
                   enabled:
                     description: 'Set it to false if clients are not to log in. The
@@ -246,7 +242,7 @@ spec:
                 properties:
                   continuous:
                     description: 'Whether to keep every change between the snapshots.
-                      Needs cluster format 2. Default: true.'
+                      Default: true.'
                     type: boolean
                   identitySecretName:
                     description: Secret with a private key of age, under the key identity.
@@ -549,15 +545,6 @@ spec:
                 - message: 'a cluster has one origin: set only one field of bootstrap'
                   rule: '[has(self.fromSnapshot), has(self.fromEtcd), has(self.fromBackup)].filter(given,
                     given).size() <= 1'
-              clusterFormat:
-                description: 'Format of the cluster''s data: 1 to 4. Without this
-                  field, a new cluster gets the newest, and an existing one keeps
-                  its format. The operator switches to a later one as soon as all
-                  members can follow. There is no way back. Format 2 needs 0.3.0 or
-                  later, format 3 needs 0.4.0, and format 4 needs 0.5.0.'
-                maximum: 4.0
-                minimum: 1.0
-                type: integer
               failover:
                 description: Opens a standby or a fenced cluster without its primary,
                   and loses the writes that it lacks. It takes effect only if it is
@@ -613,8 +600,7 @@ spec:
                     description: Who can read the metrics and nothing else, in the
                       format of network.from. With this field, the members have port
                       2382 for that, and the ServiceMonitor uses it. Adding or removing
-                      the field causes a rolling update. Members before 0.3.0 do not
-                      start.
+                      the field causes a rolling update.
                     items:
                       properties:
                         ipBlock:
@@ -810,8 +796,7 @@ spec:
                     type: string
                   corruptCheckTime:
                     description: Time between two checks of a member's data for damage,
-                      for example 6h (the default). 0 turns them off. Members before
-                      0.3.0 do not start with this field.
+                      for example 6h (the default). 0 turns them off.
                     maxLength: 16
                     pattern: ^(0|([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d))+)$
                     type: string
@@ -883,8 +868,7 @@ spec:
                     type: string
                   requestLog:
                     description: What the audit log of the pods has beside refused
-                      logins and changes of users and members. Members before 0.4.0
-                      do not start with this field.
+                      logins and changes of users and members.
                     properties:
                       reads:
                         description: Logs the reads of keys with these prefixes. *
@@ -2168,7 +2152,7 @@ spec:
                 description: 'If true, the cluster follows the backups of a primary
                   in backup.target, and takes no writes. A primary hands over when
                   you set it. A standby takes over when you remove it, as soon as
-                  the primary has handed over. Needs cluster format 4. Default: false.'
+                  the primary has handed over. Default: false.'
                 type: boolean
               standbyTimeline:
                 description: The timeline that a standby is to follow, as 16 hex digits.
@@ -2294,7 +2278,7 @@ spec:
                 description: Namespaces whose KvTenants can use the cluster. A new
                   cluster has none, not even its own. If you remove an entry, its
                   tenants lose their access, and their keys stay. If you remove the
-                  whole field, the entries stay. Needs auth and cluster format 3.
+                  whole field, the entries stay. Needs auth.
                 items:
                   properties:
                     limits:
@@ -2388,8 +2372,7 @@ spec:
                 description: TLS on all ports. A new cluster has it unless enabled
                   is false. The operator makes the certificates and renews them. If
                   you remove this field or one of its own, the cluster keeps what
-                  it has. Switching TLS on or off causes rolling updates. Members
-                  of 0.1.0 do not start with TLS.
+                  it has. Switching TLS on or off causes rolling updates.
                 properties:
                   clientCertificates:
                     description: 'What the certificates of clients mean. Optional,
@@ -2465,10 +2448,10 @@ spec:
                 - message: set tls.secretName or tls.issuerRef, not both
                   rule: self.?secretName.orValue('') == '' || !has(self.issuerRef)
               version:
-                description: Version of Kelvin, for example 0.4.0. It is the tag of
-                  the operator's default image. If neither version nor image is set,
-                  the members have the version of the operator. A change causes a
-                  rolling update, one pod at a time, the leader last.
+                description: Version of Kelvin, 0.5.0 or later. It is the tag of the
+                  operator's default image. If neither version nor image is set, the
+                  members have the version of the operator. A change causes a rolling
+                  update, one pod at a time, the leader last.
                 maxLength: 64
                 minLength: 1
                 pattern: ^[A-Za-z0-9_][-A-Za-z0-9_.]*$
@@ -2497,8 +2480,6 @@ spec:
             - message: 'an etcd with users needs auth.enabled: true, or everybody
                 could read its keys here'
               rule: self.?auth.enabled.orValue(true) || !self.?bootstrap.fromEtcd.userSecretName.hasValue()
-            - message: bootstrap.fromEtcd needs clusterFormat 2 or later
-              rule: self.?clusterFormat.orValue(2) >= 2 || !self.?bootstrap.fromEtcd.hasValue()
             - message: bootstrap.fromBackup needs a target, unless backup.target is
                 meant
               rule: has(self.backup) || !self.?bootstrap.fromBackup.hasValue() ||
@@ -2514,9 +2495,6 @@ spec:
                 and continuous backups
               rule: '!self.?standby.orValue(false) || self.?backup.target.url.hasValue()
                 && self.backup.?continuous.orValue(true)'
-            - message: standby needs clusterFormat 4
-              rule: '!self.?standby.orValue(false) || self.?clusterFormat.orValue(4)
-                >= 4'
           status:
             default:
               conditions: []
@@ -2613,11 +2591,6 @@ spec:
                 description: Time at which the certificates expire. The operator renews
                   its own long before.
                 type: string
-              clusterFormat:
-                description: Format of the cluster's data.
-                maximum: 2.147483647E9
-                minimum: -2.147483648E9
-                type: integer
               clusterId:
                 description: ID of the cluster, in hexadecimal.
                 type: string
@@ -2863,11 +2836,6 @@ spec:
             '')) || quantity(self.spec.storage.size.replace('B', '')).compareTo(quantity(oldSelf.spec.storage.size.replace('B',
             ''))) >= 0 || quantity(self.spec.storage.size.replace('B', '')).compareTo(quantity('128Mi'))
             >= 0
-        - fieldPath: .spec.clusterFormat
-          message: 'clusterFormat 1 is for a new KvCluster, or for one whose status
-            shows it: there is no way back from 2'
-          rule: self.spec.?clusterFormat.orValue(0) != 1 || oldSelf.spec.?clusterFormat.orValue(0)
-            == 1 || self.?status.clusterFormat.orValue(0) == 1
         - fieldPath: .spec.bootstrap.fromEtcd.cutover
           message: 'the cutover stops all writes in etcd: create the KvCluster without
             it, and set it when the cluster follows'

@@ -315,7 +315,7 @@ class AuthorsTest {
     switchTo(2);
     var old = new MemberChange.Add(member(2, Feature.AUTHORS.commandVersion() - 1));
     assertInstanceOf(Outcome.MemberDone.class, feed.run(old));
-    assertTrue(switchTo(3).toString().contains("(n2) runs a release without cluster format 3"));
+    assertTrue(switchTo(3).toString().contains("(n2) runs an earlier release"));
     feed.run(new MemberChange.Remove(2));
     switchTo(3);
     assertEquals(

@@ -228,7 +228,7 @@ class UsersTest {
         .restore(restored, config, new NewCluster(new MemberChange.Found(9, first)));
     try (var next = Store.open(restored, config)) {
       assertUsersAre(next);
-      assertEquals(3, format(next, file));
+      assertEquals(31, format(next, file));
     }
   }
 

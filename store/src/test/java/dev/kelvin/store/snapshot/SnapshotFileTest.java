@@ -103,7 +103,7 @@ class SnapshotFileTest {
   }
 
   private static int hash(Store store, long revision) {
-    var outcome = store.hash(HashKVRequest.newBuilder().setRevision(revision).build());
+    var outcome = store.historyHash(revision);
     return ((HashKVResponse) assertInstanceOf(Outcome.Done.class, outcome).response()).getHash();
   }
 
