@@ -74,11 +74,11 @@ class CommandLineTest {
     "inspect, DIR",
     "snapshot status, FILE",
     "train, DIR",
-    "care promote, MEMBER",
-    "care remove, MEMBER",
-    "care join, HOST:PORT",
-    "care set-aside, MEMBER",
-    "care recover, MEMBER"
+    "admin promote, MEMBER",
+    "admin remove, MEMBER",
+    "admin join, HOST:PORT",
+    "admin set-aside, MEMBER",
+    "admin recover, MEMBER"
   })
   void aMissingParameterIsNamed(String command, String parameter) {
     parse(command.split(" "));

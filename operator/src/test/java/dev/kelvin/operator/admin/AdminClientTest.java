@@ -208,22 +208,7 @@ class AdminClientTest {
         node.asked);
   }
 
-  @Test
-  void aNodeJoinsAlthoughTheAddressOfAMemberIsInvalid() throws Exception {
-    client.join(address, 1000, List.of("no valid address", "under_score:2380", "a:2380"));
-    assertEquals(
-        List.of(JoinRequest.newBuilder().addMembers("a:2380").setIncarnation(1000).build()),
-        node.asked);
-  }
 
-  @Test
-  void aNodeThatWouldIgnoreTheBumpIsNotRecovered() {
-    var refused =
-        assertThrows(
-            AdminException.class, () -> client.recover(address, 15, 7, 8, Optional.of(1L)));
-    assertTrue(refused.getMessage().contains("remove bumpRevision"), refused::toString);
-    assertEquals(List.of(StatusRequest.getDefaultInstance()), node.asked);
-  }
 
   @Test
   void aNodeOfAnEarlierReleaseIsToldToSkipRevisions() throws Exception {

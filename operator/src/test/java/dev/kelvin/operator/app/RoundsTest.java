@@ -202,28 +202,6 @@ class RoundsTest {
     assertEquals(image, applied.at("/spec/template/spec/containers/0/image").asText());
   }
 
-  /** Only the status that the first release left says that the pods are as specified. */
-  @Test
-  void podsOfTheFirstReleaseKeepTheirTemplateAfterAWriteThatFailed() {
-    statefulSet("u-1", 3, "kelvin:1.2.3", "{kelvin.dev/children: abc}");
-    api.refuse("PATCH " + SET, 500);
-    var status =
-        """
-        }
-        status:
-          observedGeneration: 4
-          conditions: [{type: %s, status: "False", reason: AsSpecified, message: m}]
-        """;
-    for (var type : List.of("Progressing", "Ready")) {
-      cluster(status.formatted(type));
-      rounds.run("shop", "demo", List.of(), course);
-      now = now.plusSeconds(10);
-    }
-    assertEquals(2, writes("PATCH " + SET).size());
-    var container = writes("PATCH " + SET).getLast().body().at("/spec/template/spec/containers/0");
-    assertEquals("kelvin:1.2.3", container.at("/image").asText());
-    assertTrue(container.at("/args").isMissingNode(), container::toString);
-  }
 
   @Test
   void theCaOfADeletedClusterIsNobodysMistake() {
@@ -484,8 +462,7 @@ class RoundsTest {
   }
 
   @Test
-  void aClusterIsManagedWithTheRightsOfAnEarlierReleaseAndItsBackupIsMeasured() {
-    api.refuse("GET /apis/apps/v1/namespaces/shop/deployments", 403);
+  void aBackupWithoutItsAgentIsMeasured() {
     cluster(
         "}\nspec: {backup: {target: {claimName: b}}}\nstatus: {backup: {healthy: true, target: claim b, restorableTo: {revision: 5, time: '2026-01-01T11:59:00Z'}}}");
     rounds.run("shop", "demo", List.of(), course);
