@@ -1,9 +1,9 @@
 package dev.kelvin.migration;
 
 import dev.kelvin.auth.AuthState;
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.FailedException;
-import dev.kelvin.cli.Session;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.NoEndpointException;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.proto.etcdserverpb.AlarmMember;

@@ -1,6 +1,6 @@
 package dev.kelvin.migration;
 
-import dev.kelvin.cli.FailedException;
+import dev.kelvin.cli.session.FailedException;
 import dev.kelvin.client.Method;
 import dev.kelvin.proto.etcdserverpb.LeaseLeasesRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseTimeToLiveRequest;

@@ -1,7 +1,7 @@
 package dev.kelvin.migration;
 
-import dev.kelvin.cli.FailedException;
-import dev.kelvin.cli.Session;
+import dev.kelvin.cli.session.FailedException;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.proto.migration.MigrationPhase;
 import dev.kelvin.proto.migration.MigrationStatus;
 import dev.kelvin.store.command.ReplayRequests;

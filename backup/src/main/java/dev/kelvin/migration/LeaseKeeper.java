@@ -1,8 +1,8 @@
 package dev.kelvin.migration;
 
 import com.google.common.collect.Lists;
-import dev.kelvin.cli.FailedException;
-import dev.kelvin.cli.Session;
+import dev.kelvin.cli.session.FailedException;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.Exchange;
 import dev.kelvin.client.Method;

@@ -1,15 +1,15 @@
 package dev.kelvin.migration;
 
-import static dev.kelvin.cli.MigrateCommands.WORK_DIR;
+import static dev.kelvin.cli.command.MigrateCommands.WORK_DIR;
 
-import dev.kelvin.cli.Action;
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.FailedException;
 import dev.kelvin.cli.Main;
-import dev.kelvin.cli.MigrateCommands;
-import dev.kelvin.cli.Session;
-import dev.kelvin.cli.SourceOptions;
+import dev.kelvin.cli.command.MigrateCommands;
 import dev.kelvin.cli.output.Json;
+import dev.kelvin.cli.session.Action;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
+import dev.kelvin.cli.session.Session;
+import dev.kelvin.cli.session.SourceOptions;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.UsageException;

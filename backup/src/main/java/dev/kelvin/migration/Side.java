@@ -2,9 +2,9 @@ package dev.kelvin.migration;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.FailedException;
-import dev.kelvin.cli.Session;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.Method;
 import dev.kelvin.client.NoEndpointException;

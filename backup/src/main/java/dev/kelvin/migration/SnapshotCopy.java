@@ -1,8 +1,8 @@
 package dev.kelvin.migration;
 
 import dev.kelvin.auth.AuthState;
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.FailedException;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
 import dev.kelvin.proto.history.Grant;
 import dev.kelvin.proto.history.Guard;
 import dev.kelvin.proto.history.JournalRecord;

@@ -1,9 +1,9 @@
 package dev.kelvin.migration;
 
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.FailedException;
-import dev.kelvin.cli.Session;
 import dev.kelvin.cli.admin.Snapshots;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.Endpoint;
 import dev.kelvin.client.Method;

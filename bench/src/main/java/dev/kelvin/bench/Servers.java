@@ -1,8 +1,8 @@
 package dev.kelvin.bench;
 
 import dev.kelvin.bench.load.Connections;
-import dev.kelvin.cli.TlsOptions;
-import dev.kelvin.cli.UserOptions;
+import dev.kelvin.cli.session.TlsOptions;
+import dev.kelvin.cli.session.UserOptions;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.Credentials;
 import dev.kelvin.client.Endpoint;

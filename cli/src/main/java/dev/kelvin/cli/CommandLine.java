@@ -1,6 +1,11 @@
 package dev.kelvin.cli;
 
+import dev.kelvin.cli.command.Commands;
 import dev.kelvin.cli.etcdctl.Etcdctl;
+import dev.kelvin.cli.session.Action;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.NoEndpointException;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.client.UnknownOutcomeException;
@@ -12,14 +17,14 @@ import java.io.UncheckedIOException;
 import java.util.List;
 
 /** Finds and runs the command that the arguments name, and turns its outcome into an exit code. */
-final class CommandLine {
+public final class CommandLine {
   private CommandLine() {}
 
   /**
    * Runs a command and returns its exit code. Wrong arguments, an unreachable cluster and errors of
    * the machine lead to a message on standard error, not to an exception.
    */
-  static int execute(Command<Action> program, String[] args, Session session) {
+  public static int execute(Command<Action> program, String[] args, Session session) {
     try {
       try {
         return run(program, List.of(args), session);

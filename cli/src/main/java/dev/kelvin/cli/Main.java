@@ -1,5 +1,8 @@
 package dev.kelvin.cli;
 
+import dev.kelvin.cli.command.Commands;
+import dev.kelvin.cli.session.Action;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.commandline.Command;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;

@@ -1,7 +1,7 @@
 package dev.kelvin.kubectl;
 
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.FailedException;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.kelvin.kubectl;
 
-import dev.kelvin.cli.Action;
-import dev.kelvin.cli.Commands;
-import dev.kelvin.cli.FailedException;
+import dev.kelvin.cli.command.Commands;
+import dev.kelvin.cli.session.Action;
+import dev.kelvin.cli.session.FailedException;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Option;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.kelvin.cli.FailedException;
+import dev.kelvin.cli.session.FailedException;
 import dev.kelvin.commandline.UsageException;
 import dev.kelvin.error.ApiError;
 import java.io.ByteArrayInputStream;

@@ -1,7 +1,8 @@
 package dev.kelvin.kubectl;
 
-import dev.kelvin.cli.Commands;
-import dev.kelvin.cli.Session;
+import dev.kelvin.cli.CommandLine;
+import dev.kelvin.cli.command.Commands;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.UsageException;
@@ -24,7 +25,9 @@ final class CtlCommand {
       words.add(words.getFirst().equals("etcdctl") ? 1 : 0, "-w=json");
     }
     try (var tunnel = new PodTunnel(Cluster.named(given.parameter(0), kubectl), given)) {
-      return session.runThrough(tunnel, words);
+      try (var inner = session.through(tunnel)) {
+        return CommandLine.execute(Commands.KELVIN, words.toArray(String[]::new), inner);
+      }
     }
   }
 }

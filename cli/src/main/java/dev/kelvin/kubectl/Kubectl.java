@@ -2,8 +2,8 @@ package dev.kelvin.kubectl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.FailedException;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;

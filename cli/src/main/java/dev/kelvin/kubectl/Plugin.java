@@ -1,9 +1,9 @@
 package dev.kelvin.kubectl;
 
-import dev.kelvin.cli.Action;
-import dev.kelvin.cli.Exit;
 import dev.kelvin.cli.Main;
-import dev.kelvin.cli.Session;
+import dev.kelvin.cli.session.Action;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;

@@ -2,9 +2,9 @@ package dev.kelvin.kubectl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.FailedException;
-import dev.kelvin.cli.Tunnel;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
+import dev.kelvin.cli.session.Tunnel;
 import dev.kelvin.client.Credentials;
 import dev.kelvin.client.Endpoint;
 import dev.kelvin.commandline.Given;

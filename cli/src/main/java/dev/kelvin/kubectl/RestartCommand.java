@@ -1,8 +1,8 @@
 package dev.kelvin.kubectl;
 
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.FailedException;
-import dev.kelvin.cli.Session;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.commandline.Given;
 import java.io.IOException;
 import java.time.Instant;

@@ -1,10 +1,10 @@
 package dev.kelvin.kubectl;
 
 import com.google.gson.JsonObject;
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.FailedException;
-import dev.kelvin.cli.Session;
 import dev.kelvin.cli.history.Moment;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;

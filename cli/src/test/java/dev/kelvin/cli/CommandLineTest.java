@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import dev.kelvin.cli.command.Commands;
+import dev.kelvin.cli.session.Exit;
 import dev.kelvin.proto.etcdserverpb.MoveLeaderResponse;
 import dev.kelvin.proto.etcdserverpb.ResponseHeader;
 import dev.kelvin.proto.etcdserverpb.StatusResponse;

@@ -3,6 +3,8 @@ package dev.kelvin.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.cli.command.Commands;
+import dev.kelvin.cli.keys.Keys;
 import dev.kelvin.cli.output.Json;
 import dev.kelvin.cli.output.Table;
 import dev.kelvin.commandline.Given;

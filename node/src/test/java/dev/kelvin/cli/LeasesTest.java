@@ -2,6 +2,7 @@ package dev.kelvin.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.kelvin.cli.session.Exit;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.LeaseGrpc;
 import dev.kelvin.proto.etcdserverpb.LeaseKeepAliveRequest;

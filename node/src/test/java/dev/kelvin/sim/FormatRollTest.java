@@ -76,7 +76,8 @@ class FormatRollTest {
     rollOne(nodes.get(0), NEW, 2);
     rollOne(nodes.get(1), NEW, 2);
     var refusal = assertInstanceOf(Outcome.Failed.class, addRole(nodes.get(0)));
-    assertTrue(refusal.error().text().contains("(n3) runs an earlier release"), refusal.error().text());
+    assertTrue(
+        refusal.error().text().contains("(n3) runs an earlier release"), refusal.error().text());
     work();
     assertEquals(Set.of(1), applied);
 

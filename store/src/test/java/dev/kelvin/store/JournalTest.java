@@ -280,8 +280,7 @@ class JournalTest {
   @Test
   void theSwitchAndMembersOfEarlierReleasesExcludeEachOther() {
     feed.run(new MemberChange.Add(member(2, 3)));
-    assertTrue(
-        feed.run(SWITCH).toString().contains("(n2) runs an earlier release"));
+    assertTrue(feed.run(SWITCH).toString().contains("(n2) runs an earlier release"));
     assertEquals(new Outcome.Failed(ApiError.OLD_FORMAT), changes(now()));
     feed.run(new MemberChange.Remove(2));
     feed.run(SWITCH);

@@ -4,7 +4,7 @@ import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Reason;
 import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.backup.repository.Timeline;
-import dev.kelvin.cli.Session;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.commandline.Given;
 import java.io.IOException;
 import java.util.List;

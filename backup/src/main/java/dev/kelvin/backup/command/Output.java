@@ -2,8 +2,8 @@ package dev.kelvin.backup.command;
 
 import dev.kelvin.backup.Condition;
 import dev.kelvin.backup.JsonOutput;
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.Session;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.commandline.Given;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -12,7 +12,7 @@ import dev.kelvin.backup.restore.TimelineChoice;
 import dev.kelvin.backup.writer.BackupWriter;
 import dev.kelvin.backup.writer.Cluster;
 import dev.kelvin.backup.writer.SnapshotSaver;
-import dev.kelvin.cli.Exit;
+import dev.kelvin.cli.session.Exit;
 import dev.kelvin.proto.standby.ClusterRole;
 import dev.kelvin.text.Bytes;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.kelvin.checker.app;
 
 import dev.kelvin.checker.client.Patience;
-import dev.kelvin.cli.TlsOptions;
-import dev.kelvin.cli.UserOptions;
+import dev.kelvin.cli.session.TlsOptions;
+import dev.kelvin.cli.session.UserOptions;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Invocation;

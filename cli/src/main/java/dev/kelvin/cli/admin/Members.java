@@ -1,11 +1,11 @@
 package dev.kelvin.cli.admin;
 
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.FailedException;
-import dev.kelvin.cli.Session;
 import dev.kelvin.cli.output.GoString;
 import dev.kelvin.cli.output.Json;
 import dev.kelvin.cli.output.Table;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.Method;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.UsageException;

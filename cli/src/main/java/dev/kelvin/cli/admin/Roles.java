@@ -1,10 +1,10 @@
 package dev.kelvin.cli.admin;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.Keys;
-import dev.kelvin.cli.Session;
+import dev.kelvin.cli.keys.Keys;
 import dev.kelvin.cli.output.Json;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.Method;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Similar;

@@ -1,9 +1,9 @@
 package dev.kelvin.cli.admin;
 
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.FailedException;
-import dev.kelvin.cli.Session;
 import dev.kelvin.cli.output.Json;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.Exchange;
 import dev.kelvin.client.HistoryMethods;
 import dev.kelvin.client.Method;

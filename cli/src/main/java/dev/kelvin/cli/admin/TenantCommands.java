@@ -1,12 +1,12 @@
 package dev.kelvin.cli.admin;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.cli.Action;
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.Session;
 import dev.kelvin.cli.argument.Sizes;
 import dev.kelvin.cli.output.Json;
 import dev.kelvin.cli.output.Table;
+import dev.kelvin.cli.session.Action;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.Method;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.commandline.Command;

@@ -1,13 +1,13 @@
 package dev.kelvin.cli.admin;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.Keys;
-import dev.kelvin.cli.Session;
 import dev.kelvin.cli.argument.ZonedTimes;
+import dev.kelvin.cli.keys.Keys;
 import dev.kelvin.cli.output.Durations;
 import dev.kelvin.cli.output.Json;
 import dev.kelvin.cli.output.Table;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.Method;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.proto.console.Tally;

@@ -1,9 +1,12 @@
-package dev.kelvin.cli;
+package dev.kelvin.cli.command;
 
 import dev.kelvin.cli.history.History;
 import dev.kelvin.cli.history.HistoryListing;
 import dev.kelvin.cli.history.PrefixRestore;
-import dev.kelvin.cli.output.Decoding;
+import dev.kelvin.cli.session.Decoding;
+import dev.kelvin.cli.session.Session;
+import dev.kelvin.cli.session.TlsOptions;
+import dev.kelvin.cli.session.UserOptions;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Option;
 import java.util.List;

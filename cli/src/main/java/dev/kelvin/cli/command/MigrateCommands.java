@@ -1,5 +1,7 @@
-package dev.kelvin.cli;
+package dev.kelvin.cli.command;
 
+import dev.kelvin.cli.session.Session;
+import dev.kelvin.cli.session.SourceOptions;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Option;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package dev.kelvin.cli;
+package dev.kelvin.cli.command;
 
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Option;

@@ -1,6 +1,7 @@
-package dev.kelvin.cli;
+package dev.kelvin.cli.command;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.cli.keys.Keys;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Similar;

@@ -1,8 +1,14 @@
-package dev.kelvin.cli;
+package dev.kelvin.cli.command;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.cli.TransactionText.Transaction;
+import dev.kelvin.cli.command.TransactionText.Transaction;
+import dev.kelvin.cli.keys.Keys;
 import dev.kelvin.cli.output.Json;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
+import dev.kelvin.cli.session.SavedText;
+import dev.kelvin.cli.session.Session;
+import dev.kelvin.cli.session.Slips;
 import dev.kelvin.client.Method;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.UsageException;

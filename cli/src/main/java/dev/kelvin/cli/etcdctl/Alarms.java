@@ -1,8 +1,8 @@
 package dev.kelvin.cli.etcdctl;
 
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.Session;
 import dev.kelvin.cli.output.Json;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.Method;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.proto.etcdserverpb.AlarmMember;

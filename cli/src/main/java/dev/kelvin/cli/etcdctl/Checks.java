@@ -1,11 +1,11 @@
 package dev.kelvin.cli.etcdctl;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.cli.Action;
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.FailedException;
-import dev.kelvin.cli.Keys;
-import dev.kelvin.cli.Session;
+import dev.kelvin.cli.keys.Keys;
+import dev.kelvin.cli.session.Action;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.Endpoint;
 import dev.kelvin.client.Method;
 import dev.kelvin.commandline.Command;

@@ -1,9 +1,9 @@
 package dev.kelvin.cli.etcdctl;
 
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.Node;
-import dev.kelvin.cli.Session;
 import dev.kelvin.cli.output.Durations;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.Node;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.Method;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.proto.etcdserverpb.DefragmentRequest;

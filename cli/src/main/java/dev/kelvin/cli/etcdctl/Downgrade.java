@@ -1,9 +1,9 @@
 package dev.kelvin.cli.etcdctl;
 
-import dev.kelvin.cli.Action;
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.FailedException;
-import dev.kelvin.cli.Session;
+import dev.kelvin.cli.session.Action;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.Method;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.commandline.Command;

@@ -1,9 +1,9 @@
 package dev.kelvin.cli.etcdctl;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.cli.Action;
-import dev.kelvin.cli.Keys;
-import dev.kelvin.cli.Session;
+import dev.kelvin.cli.keys.Keys;
+import dev.kelvin.cli.session.Action;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.Exchange;
 import dev.kelvin.client.Method;
 import dev.kelvin.client.ServerException;

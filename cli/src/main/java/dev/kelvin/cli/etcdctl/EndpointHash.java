@@ -1,10 +1,10 @@
 package dev.kelvin.cli.etcdctl;
 
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.Node;
-import dev.kelvin.cli.Session;
-import dev.kelvin.cli.output.Fields;
 import dev.kelvin.cli.output.Json;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.Fields;
+import dev.kelvin.cli.session.Node;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.Method;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.proto.etcdserverpb.HashKVRequest;

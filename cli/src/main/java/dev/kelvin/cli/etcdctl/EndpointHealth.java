@@ -1,12 +1,12 @@
 package dev.kelvin.cli.etcdctl;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.Node;
-import dev.kelvin.cli.Session;
 import dev.kelvin.cli.output.Durations;
-import dev.kelvin.cli.output.Fields;
 import dev.kelvin.cli.output.Json;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.Fields;
+import dev.kelvin.cli.session.Node;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.Method;
 import dev.kelvin.client.NoEndpointException;

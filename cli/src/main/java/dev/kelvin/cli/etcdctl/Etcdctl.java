@@ -1,11 +1,12 @@
 package dev.kelvin.cli.etcdctl;
 
-import dev.kelvin.cli.Action;
-import dev.kelvin.cli.Commands;
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.Keys;
-import dev.kelvin.cli.Node;
-import dev.kelvin.cli.Session;
+import dev.kelvin.cli.command.Commands;
+import dev.kelvin.cli.keys.EtcdctlEvents;
+import dev.kelvin.cli.keys.Keys;
+import dev.kelvin.cli.session.Action;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.Node;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Completion;
 import dev.kelvin.commandline.Given;

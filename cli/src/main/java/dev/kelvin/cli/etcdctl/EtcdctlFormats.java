@@ -1,6 +1,6 @@
 package dev.kelvin.cli.etcdctl;
 
-import dev.kelvin.cli.Session;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.UsageException;
 import java.util.List;

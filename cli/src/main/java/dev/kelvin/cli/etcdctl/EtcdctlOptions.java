@@ -1,10 +1,10 @@
 package dev.kelvin.cli.etcdctl;
 
-import dev.kelvin.cli.Node;
-import dev.kelvin.cli.Session;
-import dev.kelvin.cli.TlsOptions;
-import dev.kelvin.cli.UserOptions;
 import dev.kelvin.cli.output.Durations;
+import dev.kelvin.cli.session.Node;
+import dev.kelvin.cli.session.Session;
+import dev.kelvin.cli.session.TlsOptions;
+import dev.kelvin.cli.session.UserOptions;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
@@ -31,8 +31,6 @@ public final class EtcdctlOptions {
   private static final Option INSECURE_TRANSPORT =
       Option.flag(
           "--insecure-transport", "With =false, endpoints without a scheme are reached with TLS.");
-  public static final Option TOKEN =
-      Option.value("--auth-jwt-token", "TOKEN", "A token to use in place of a login.");
 
   private static final Option TIMEOUT = Session.TIMEOUT.or("--command-timeout");
   private static final Option OUTPUT =
@@ -62,7 +60,7 @@ public final class EtcdctlOptions {
                   OUTPUT,
                   Session.HEX,
                   INSECURE_TRANSPORT,
-                  TOKEN),
+                  UserOptions.TOKEN),
               EndpointDiscovery.ALL,
               TlsOptions.ALL,
               UserOptions.ALL,

@@ -1,6 +1,7 @@
 package dev.kelvin.cli.etcdctl;
 
-import dev.kelvin.cli.Action;
+import dev.kelvin.cli.keys.EtcdctlEvents;
+import dev.kelvin.cli.session.Action;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Option;
 import java.util.ArrayDeque;

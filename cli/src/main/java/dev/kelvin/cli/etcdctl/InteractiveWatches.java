@@ -1,11 +1,11 @@
 package dev.kelvin.cli.etcdctl;
 
-import dev.kelvin.cli.Action;
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.FailedException;
-import dev.kelvin.cli.Session;
-import dev.kelvin.cli.TransactionText;
-import dev.kelvin.cli.Watching;
+import dev.kelvin.cli.command.TransactionText;
+import dev.kelvin.cli.keys.Watching;
+import dev.kelvin.cli.session.Action;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;

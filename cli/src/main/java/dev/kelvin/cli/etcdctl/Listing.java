@@ -1,9 +1,9 @@
 package dev.kelvin.cli.etcdctl;
 
-import dev.kelvin.cli.Session;
-import dev.kelvin.cli.output.Fields;
 import dev.kelvin.cli.output.Json;
 import dev.kelvin.cli.output.Table;
+import dev.kelvin.cli.session.Fields;
+import dev.kelvin.cli.session.Session;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -2,11 +2,12 @@ package dev.kelvin.cli.etcdctl;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.FailedException;
-import dev.kelvin.cli.Keys;
-import dev.kelvin.cli.Session;
+import dev.kelvin.cli.keys.Child;
+import dev.kelvin.cli.keys.Keys;
 import dev.kelvin.cli.output.Durations;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.Method;
 import dev.kelvin.client.NoEndpointException;
 import dev.kelvin.client.ServerException;

@@ -1,8 +1,8 @@
 package dev.kelvin.cli.etcdctl;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.cli.Keys;
-import dev.kelvin.cli.Session;
+import dev.kelvin.cli.keys.Keys;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.Endpoint;
 import dev.kelvin.client.Method;

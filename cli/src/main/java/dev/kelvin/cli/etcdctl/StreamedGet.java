@@ -1,9 +1,9 @@
 package dev.kelvin.cli.etcdctl;
 
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.Keys;
-import dev.kelvin.cli.Session;
 import dev.kelvin.cli.history.RevisionCursor;
+import dev.kelvin.cli.keys.Keys;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import java.io.IOException;

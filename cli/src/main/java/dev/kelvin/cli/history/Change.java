@@ -1,7 +1,7 @@
 package dev.kelvin.cli.history;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.cli.Keys;
+import dev.kelvin.cli.keys.Keys;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;

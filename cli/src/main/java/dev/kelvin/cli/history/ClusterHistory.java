@@ -1,7 +1,7 @@
 package dev.kelvin.cli.history;
 
-import dev.kelvin.cli.Keys;
-import dev.kelvin.cli.Session;
+import dev.kelvin.cli.keys.Keys;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.HistoryMethods;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.error.ApiError;

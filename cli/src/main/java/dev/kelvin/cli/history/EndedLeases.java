@@ -1,9 +1,9 @@
 package dev.kelvin.cli.history;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.cli.Keys;
-import dev.kelvin.cli.Session;
 import dev.kelvin.cli.admin.TenantCommands;
+import dev.kelvin.cli.keys.Keys;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.Method;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.proto.etcdserverpb.LeaseTimeToLiveRequest;

@@ -1,11 +1,12 @@
 package dev.kelvin.cli.history;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.Keys;
-import dev.kelvin.cli.Session;
-import dev.kelvin.cli.output.Decoding;
+import dev.kelvin.cli.keys.Authors;
+import dev.kelvin.cli.keys.Keys;
 import dev.kelvin.cli.output.Json;
+import dev.kelvin.cli.session.Decoding;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;

@@ -1,11 +1,12 @@
 package dev.kelvin.cli.history;
 
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.FailedException;
-import dev.kelvin.cli.Keys;
-import dev.kelvin.cli.Session;
-import dev.kelvin.cli.output.Decoding;
+import dev.kelvin.cli.keys.Authors;
+import dev.kelvin.cli.keys.Keys;
 import dev.kelvin.cli.output.Json;
+import dev.kelvin.cli.session.Decoding;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;

@@ -1,11 +1,11 @@
 package dev.kelvin.cli.history;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.cli.SavedText;
-import dev.kelvin.cli.Session;
-import dev.kelvin.cli.Slips;
 import dev.kelvin.cli.export.ExportReader;
 import dev.kelvin.cli.export.SortedKeys;
+import dev.kelvin.cli.session.SavedText;
+import dev.kelvin.cli.session.Session;
+import dev.kelvin.cli.session.Slips;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;

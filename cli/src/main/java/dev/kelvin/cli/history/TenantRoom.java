@@ -1,10 +1,10 @@
 package dev.kelvin.cli.history;
 
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.FailedException;
-import dev.kelvin.cli.Keys;
-import dev.kelvin.cli.Session;
 import dev.kelvin.cli.admin.TenantCommands;
+import dev.kelvin.cli.keys.Keys;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.proto.mvccpb.KeyValue;
 import dev.kelvin.proto.tenant.TenantUsage;
 import dev.kelvin.text.Bytes;

@@ -1,8 +1,8 @@
-package dev.kelvin.cli.history;
+package dev.kelvin.cli.keys;
 
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.FailedException;
 import dev.kelvin.cli.output.Json;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
@@ -23,7 +23,7 @@ public final class Authors {
   private Authors() {}
 
   /** Returns an empty text without the option. */
-  static String wanted(Given given) {
+  public static String wanted(Given given) {
     var user = given.text(AUTHOR.name());
     if (given.has(AUTHOR.name()) && (user.isEmpty() || given.values(AUTHOR.name()).size() > 1)) {
       throw new UsageException("--author: give the name of one user");
@@ -31,13 +31,13 @@ public final class Authors {
     return user;
   }
 
-  static FailedException notRecorded() {
+  public static FailedException notRecorded() {
     return new FailedException(
         Exit.FAILURE, "--author: " + ApiError.OLD_FORMAT.text().replace("kelvin: ", ""));
   }
 
   /** Returns an empty text for a request of nobody. */
-  static String text(Author author) {
+  public static String text(Author author) {
     var user = Bytes.readable(author.getUserBytes());
     var cause =
         switch (author.getCause()) {
@@ -50,7 +50,7 @@ public final class Authors {
     return user + cause;
   }
 
-  static void json(Json json, Author author) {
+  public static void json(Json json, Author author) {
     json.always("user", author.getUser())
         .always("cause", author.getCause().name().toLowerCase(Locale.ROOT));
     if (author.hasExpiry()) {

@@ -1,7 +1,7 @@
-package dev.kelvin.cli.etcdctl;
+package dev.kelvin.cli.keys;
 
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.FailedException;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -9,13 +9,13 @@ import org.jspecify.annotations.NullMarked;
 
 /** Runs the program that a user gives to {@code lock} or {@code watch}. */
 @NullMarked
-final class Child {
+public final class Child {
   private Child() {}
 
   /**
    * Runs it with the output of this process, no input and more variables. Returns its exit code.
    */
-  static int run(List<String> command, Map<String, String> variables) {
+  public static int run(List<String> command, Map<String, String> variables) {
     var builder =
         new ProcessBuilder(command).inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE);
     builder.environment().putAll(variables);

@@ -1,11 +1,10 @@
-package dev.kelvin.cli.etcdctl;
+package dev.kelvin.cli.keys;
 
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.FailedException;
-import dev.kelvin.cli.Session;
-import dev.kelvin.cli.Watching;
 import dev.kelvin.cli.output.GoString;
 import dev.kelvin.cli.output.Json;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.proto.etcdserverpb.WatchResponse;
@@ -22,9 +21,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class EtcdctlEvents {
   /** One word of the command that is typed after {@code --}. */
-  static final Option COMMAND = Option.value("--command-word", "WORD", "");
+  public static final Option COMMAND = Option.value("--command-word", "WORD", "");
 
-  static final Option PROGRESS =
+  public static final Option PROGRESS =
       Option.flag(
           "--progress-notify", "Also shows the revision from time to time while nothing changes.");
 

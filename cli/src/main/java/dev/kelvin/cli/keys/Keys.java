@@ -1,9 +1,12 @@
-package dev.kelvin.cli;
+package dev.kelvin.cli.keys;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.cli.output.Decoding;
 import dev.kelvin.cli.output.Json;
 import dev.kelvin.cli.output.Table;
+import dev.kelvin.cli.session.Decoding;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.Session;
+import dev.kelvin.cli.session.Slips;
 import dev.kelvin.client.HistoryMethods;
 import dev.kelvin.client.Method;
 import dev.kelvin.commandline.Given;
@@ -43,7 +46,7 @@ public final class Keys {
       return end.isEmpty();
     }
 
-    static Range of(Given given) {
+    public static Range of(Given given) {
       return of(given, 0);
     }
 
@@ -97,7 +100,7 @@ public final class Keys {
     }
   }
 
-  static int put(Given given, Session session) throws IOException {
+  public static int put(Given given, Session session) throws IOException {
     var request = putRequest(given, session);
     Slips.checkPut(request, given, session);
     var response = session.client().call(Method.PUT, request);
@@ -115,7 +118,7 @@ public final class Keys {
    * @param session provides standard input as the value if VALUE is missing; null if VALUE is
    *     required
    */
-  static PutRequest putRequest(Given given, Session session) throws IOException {
+  public static PutRequest putRequest(Given given, Session session) throws IOException {
     boolean ignoreValue = given.flag("--ignore-value");
     var request =
         PutRequest.newBuilder()
@@ -224,7 +227,7 @@ public final class Keys {
     return request.build();
   }
 
-  static int delete(Given given, Session session) throws IOException {
+  public static int delete(Given given, Session session) throws IOException {
     var request = deleteRequest(given);
     Slips.checkDeletion(given, session);
     var response = session.client().call(Method.DELETE, request);
@@ -246,7 +249,7 @@ public final class Keys {
     return response.getDeleted() == 0 ? Exit.NOT_FOUND : Exit.OK;
   }
 
-  static DeleteRangeRequest deleteRequest(Given given) {
+  public static DeleteRangeRequest deleteRequest(Given given) {
     boolean keyless = given.parameters().isEmpty();
     if (keyless && !given.flag(Slips.ALL.name())) {
       throw new UsageException("del needs KEY [END]");
@@ -282,14 +285,14 @@ public final class Keys {
     return Exit.OK;
   }
 
-  static void show(PutResponse response, Session session) throws IOException {
+  public static void show(PutResponse response, Session session) throws IOException {
     session.println("OK");
     if (response.hasPrevKv()) {
       show(response.getPrevKv(), session);
     }
   }
 
-  static void show(DeleteRangeResponse response, Session session) throws IOException {
+  public static void show(DeleteRangeResponse response, Session session) throws IOException {
     session.println(Long.toString(response.getDeleted()));
     for (var kv : response.getPrevKvsList()) {
       show(kv, session);
@@ -297,12 +300,12 @@ public final class Keys {
   }
 
   /** Prints the key and the value, each on its own line. */
-  static void show(KeyValue kv, Session session) throws IOException {
+  public static void show(KeyValue kv, Session session) throws IOException {
     line(kv.getKey(), session);
     line(kv.getValue(), session);
   }
 
-  static void line(ByteString bytes, Session session) throws IOException {
+  public static void line(ByteString bytes, Session session) throws IOException {
     print(bytes, session);
     session.out().write('\n');
   }
@@ -334,19 +337,19 @@ public final class Keys {
     return session.hex() ? Bytes.hex(bytes) : Bytes.readable(bytes);
   }
 
-  static void putted(Json json, PutResponse response) {
+  public static void putted(Json json, PutResponse response) {
     if (response.hasPrevKv()) {
       json.object("prev_kv", kv -> Json.keyValue(kv, response.getPrevKv()));
     }
   }
 
-  static void ranged(Json json, RangeResponse response) {
+  public static void ranged(Json json, RangeResponse response) {
     json.objects("kvs", response.getKvsList(), Json::keyValue)
         .flag("more", response.getMore())
         .number("count", response.getCount());
   }
 
-  static void deleted(Json json, DeleteRangeResponse response) {
+  public static void deleted(Json json, DeleteRangeResponse response) {
     json.number("deleted", response.getDeleted())
         .objects("prev_kvs", response.getPrevKvsList(), Json::keyValue);
   }

@@ -1,7 +1,10 @@
-package dev.kelvin.cli;
+package dev.kelvin.cli.keys;
 
 import dev.kelvin.cli.output.Durations;
 import dev.kelvin.cli.output.Json;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.Method;
 import dev.kelvin.client.NoEndpointException;
 import dev.kelvin.commandline.Given;
@@ -18,14 +21,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /** The command {@code lease}. Its output has the same form as etcdctl's. */
-final class Leases {
+public final class Leases {
   private Leases() {}
 
   private static boolean json(Session session) {
     return session.form(Session.Form.PLAIN) == Session.Form.JSON;
   }
 
-  static int grant(Given given, Session session) throws IOException {
+  public static int grant(Given given, Session session) throws IOException {
     var request =
         LeaseGrantRequest.newBuilder().setTTL(Durations.seconds("TTL", given.parameter(0)));
     if (given.has("--id")) {
@@ -50,7 +53,7 @@ final class Leases {
     return Exit.OK;
   }
 
-  static int revoke(Given given, Session session) throws IOException {
+  public static int revoke(Given given, Session session) throws IOException {
     long id = Given.id("ID", given.parameter(0));
     var response =
         session.client().call(Method.REVOKE, LeaseRevokeRequest.newBuilder().setID(id).build());
@@ -58,7 +61,7 @@ final class Leases {
     return Exit.OK;
   }
 
-  static int keepAlive(Given given, Session session) throws IOException {
+  public static int keepAlive(Given given, Session session) throws IOException {
     long id = Given.id("ID", given.parameter(0));
     long ends = System.nanoTime();
     while (true) {
@@ -106,7 +109,7 @@ final class Leases {
     }
   }
 
-  static int timeToLive(Given given, Session session) throws IOException {
+  public static int timeToLive(Given given, Session session) throws IOException {
     long id = Given.id("ID", given.parameter(0));
     var response =
         session
@@ -149,7 +152,7 @@ final class Leases {
     return there ? Exit.OK : Exit.NOT_FOUND;
   }
 
-  static int list(Given given, Session session) throws IOException {
+  public static int list(Given given, Session session) throws IOException {
     var response = session.client().call(Method.LEASES, LeaseLeasesRequest.getDefaultInstance());
     if (session.dumped(response)) {
       return Exit.OK;

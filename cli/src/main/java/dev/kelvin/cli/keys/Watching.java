@@ -1,7 +1,9 @@
-package dev.kelvin.cli;
+package dev.kelvin.cli.keys;
 
-import dev.kelvin.cli.etcdctl.EtcdctlEvents;
 import dev.kelvin.cli.output.Json;
+import dev.kelvin.cli.session.Exit;
+import dev.kelvin.cli.session.FailedException;
+import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.Client;
 import dev.kelvin.client.Exchange;
 import dev.kelvin.client.Method;

@@ -1,7 +1,6 @@
-package dev.kelvin.cli.output;
+package dev.kelvin.cli.session;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.cli.Session;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;

@@ -1,4 +1,4 @@
-package dev.kelvin.cli;
+package dev.kelvin.cli.session;
 
 /** The exit codes of {@code kelvin}. Scripts rely on them, and docs/cli.md describes them. */
 public final class Exit {

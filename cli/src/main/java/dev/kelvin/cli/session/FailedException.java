@@ -1,4 +1,4 @@
-package dev.kelvin.cli;
+package dev.kelvin.cli.session;
 
 /** Thrown when a command cannot be carried out. The message is one line for the user. */
 public final class FailedException extends RuntimeException {

@@ -1,10 +1,8 @@
-package dev.kelvin.cli.output;
+package dev.kelvin.cli.session;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.FailedException;
-import dev.kelvin.cli.Session;
+import dev.kelvin.cli.output.GoString;
 import dev.kelvin.proto.authpb.Permission;
 import dev.kelvin.proto.etcdserverpb.AlarmMember;
 import dev.kelvin.proto.etcdserverpb.AlarmResponse;

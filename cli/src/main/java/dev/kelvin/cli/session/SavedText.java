@@ -1,4 +1,4 @@
-package dev.kelvin.cli;
+package dev.kelvin.cli.session;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -1,8 +1,7 @@
-package dev.kelvin.cli;
+package dev.kelvin.cli.session;
 
 import com.google.protobuf.MessageLite;
 import dev.kelvin.cli.output.Durations;
-import dev.kelvin.cli.output.Fields;
 import dev.kelvin.cli.output.Json;
 import dev.kelvin.cli.progress.ProgressLine;
 import dev.kelvin.client.Client;
@@ -87,7 +86,8 @@ public final class Session implements AutoCloseable {
   /** Null if the options say how to reach the cluster. */
   private Tunnel tunnel;
 
-  Session(Map<String, String> environment, InputStream in, OutputStream out, PrintStream err) {
+  public Session(
+      Map<String, String> environment, InputStream in, OutputStream out, PrintStream err) {
     this.environment = environment;
     this.in = in;
     this.out = out;
@@ -159,12 +159,11 @@ public final class Session implements AutoCloseable {
     nodes = endpoints.stream().map(endpoint -> new Node(endpoint.toString(), endpoint)).toList();
   }
 
-  /** Runs a command of {@code kelvin} with the same streams, and returns its exit code. */
-  public int runThrough(Tunnel way, List<String> words) {
-    try (var inner = withoutVariables()) {
-      inner.tunnel = way;
-      return CommandLine.execute(Commands.KELVIN, words.toArray(String[]::new), inner);
-    }
+  /** Returns a session with the same streams, which reaches its cluster through a tunnel. */
+  public Session through(Tunnel way) {
+    var inner = withoutVariables();
+    inner.tunnel = way;
+    return inner;
   }
 
   /** Returns a session with the same streams, which is not configured yet. */

@@ -1,4 +1,4 @@
-package dev.kelvin.cli;
+package dev.kelvin.cli.session;
 
 import dev.kelvin.client.Method;
 import dev.kelvin.client.ServerException;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
 public final class Slips {
   public static final Option ALL =
       Option.flag("--all", "All keys. An empty prefix is refused without it.");
-  static final Option EMPTY =
+  public static final Option EMPTY =
       Option.flag("--empty", "Lets an empty value replace one that is not empty.");
 
   private Slips() {}
@@ -38,13 +38,13 @@ public final class Slips {
     }
   }
 
-  static void checkDeletion(Given given, Session session) {
+  public static void checkDeletion(Given given, Session session) {
     if (!session.etcdctl()) {
       checkPrefix("KEY", given.parameters().stream().allMatch(String::isEmpty), given);
     }
   }
 
-  static void checkPut(PutRequest put, Given given, Session session) {
+  public static void checkPut(PutRequest put, Given given, Session session) {
     boolean empties = put.getValue().isEmpty() && !put.getIgnoreValue();
     if (empties && !session.etcdctl() && !given.flag(EMPTY.name()) && hasValue(put, session)) {
       throw new UsageException(

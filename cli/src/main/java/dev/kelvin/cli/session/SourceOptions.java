@@ -1,5 +1,6 @@
-package dev.kelvin.cli;
+package dev.kelvin.cli.session;
 
+import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
@@ -61,7 +62,13 @@ public final class SourceOptions {
     try {
       var source = session.withoutVariables();
       source.configure(
-          Given.parse(Commands.KELVIN, List.of(), words, StandardCharsets.UTF_8), false);
+          Given.parse(
+              new Command<>(
+                  List.of("kelvin"), List.of(), List.of(), Session.OPTIONS, List.of(), null),
+              List.of(),
+              words,
+              StandardCharsets.UTF_8),
+          false);
       return source;
     } catch (UsageException e) {
       throw new UsageException(

@@ -1,4 +1,4 @@
-package dev.kelvin.cli;
+package dev.kelvin.cli.session;
 
 import com.google.protobuf.MessageLite;
 import dev.kelvin.client.Method;

@@ -1,4 +1,4 @@
-package dev.kelvin.cli;
+package dev.kelvin.cli.session;
 
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;

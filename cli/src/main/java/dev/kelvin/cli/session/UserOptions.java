@@ -1,6 +1,5 @@
-package dev.kelvin.cli;
+package dev.kelvin.cli.session;
 
-import dev.kelvin.cli.etcdctl.EtcdctlOptions;
 import dev.kelvin.client.Credentials;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
@@ -12,6 +11,10 @@ import java.util.function.Consumer;
 
 /** The options for the user who logs in. They have the names of etcdctl. */
 public final class UserOptions {
+  /** Only etcdctl has it. */
+  public static final Option TOKEN =
+      Option.value("--auth-jwt-token", "TOKEN", "A token to use in place of a login.");
+
   private static final Option USER =
       Option.value(
           "--user",
@@ -50,7 +53,7 @@ public final class UserOptions {
    */
   static Optional<Credentials> ofEtcdctl(
       Given given, Map<String, String> variables, Consumer<String> warn) {
-    var token = given.text(EtcdctlOptions.TOKEN.name());
+    var token = given.text(TOKEN.name());
     if (!token.isEmpty()) {
       return Optional.of(Credentials.ofToken(token));
     }

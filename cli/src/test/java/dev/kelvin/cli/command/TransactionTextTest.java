@@ -1,4 +1,4 @@
-package dev.kelvin.cli;
+package dev.kelvin.cli.command;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;

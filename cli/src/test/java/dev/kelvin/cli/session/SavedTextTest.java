@@ -1,4 +1,4 @@
-package dev.kelvin.cli;
+package dev.kelvin.cli.session;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;

@@ -1,6 +1,6 @@
 package dev.kelvin.app.command;
 
-import dev.kelvin.cli.Exit;
+import dev.kelvin.cli.session.Exit;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Invocation;
 import dev.kelvin.commandline.UsageException;
@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * Parses the command line, before Quarkus starts. The commands for clients are in {@link
- * dev.kelvin.cli.Commands}, in a module of their own.
+ * dev.kelvin.cli.command.Commands}, in a module of their own.
  */
 public final class CommandLineParser {
   /** The commands of the node's program. */

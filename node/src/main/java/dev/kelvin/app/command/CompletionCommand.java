@@ -1,10 +1,10 @@
 package dev.kelvin.app.command;
 
-import dev.kelvin.cli.BackupCommands;
-import dev.kelvin.cli.Commands;
-import dev.kelvin.cli.Exit;
-import dev.kelvin.cli.MigrateCommands;
-import dev.kelvin.cli.StandbyCommands;
+import dev.kelvin.cli.command.BackupCommands;
+import dev.kelvin.cli.command.Commands;
+import dev.kelvin.cli.command.MigrateCommands;
+import dev.kelvin.cli.command.StandbyCommands;
+import dev.kelvin.cli.session.Exit;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Completion;
 import dev.kelvin.commandline.Given;

@@ -3,7 +3,7 @@ package dev.kelvin.app.command;
 import dev.kelvin.app.etcdflags.EtcdFlag;
 import dev.kelvin.app.etcdflags.EtcdOptions;
 import dev.kelvin.app.etcdflags.EtcdSources;
-import dev.kelvin.cli.Exit;
+import dev.kelvin.cli.session.Exit;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;

@@ -1,8 +1,8 @@
 package dev.kelvin.app.command;
 
 import dev.kelvin.app.options.InitialCluster;
-import dev.kelvin.cli.Exit;
 import dev.kelvin.cli.output.Table;
+import dev.kelvin.cli.session.Exit;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Completion;
 import dev.kelvin.commandline.Given;

@@ -4,7 +4,7 @@ import dev.kelvin.app.options.Exposure;
 import dev.kelvin.app.options.OptionParser;
 import dev.kelvin.app.options.OptionSources;
 import dev.kelvin.app.options.ServerOption;
-import dev.kelvin.cli.Exit;
+import dev.kelvin.cli.session.Exit;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;

@@ -1,7 +1,7 @@
 package dev.kelvin.app.command;
 
 import dev.kelvin.app.training.AotTraining;
-import dev.kelvin.cli.Exit;
+import dev.kelvin.cli.session.Exit;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.store.rocks.NativeLibrary;

@@ -1,7 +1,7 @@
 package dev.kelvin.app.options;
 
-import dev.kelvin.cli.SavedText;
-import dev.kelvin.cli.Variables;
+import dev.kelvin.cli.session.SavedText;
+import dev.kelvin.cli.session.Variables;
 import dev.kelvin.error.FileErrors;
 import java.io.IOException;
 import java.io.StringReader;

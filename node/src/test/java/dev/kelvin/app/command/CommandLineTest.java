@@ -8,7 +8,7 @@ import dev.kelvin.app.options.Address;
 import dev.kelvin.app.options.LogFormat;
 import dev.kelvin.app.options.Options;
 import dev.kelvin.app.options.ServerOption;
-import dev.kelvin.cli.Commands;
+import dev.kelvin.cli.command.Commands;
 import dev.kelvin.commandline.Version;
 import dev.kelvin.login.JwtSettings;
 import dev.kelvin.login.LoginSettings;

@@ -3,8 +3,8 @@ package dev.kelvin.app.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kelvin.cli.Commands;
 import dev.kelvin.cli.Main;
+import dev.kelvin.cli.command.Commands;
 import dev.kelvin.testing.Tools;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

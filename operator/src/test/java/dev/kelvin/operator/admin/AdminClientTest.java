@@ -208,8 +208,6 @@ class AdminClientTest {
         node.asked);
   }
 
-
-
   @Test
   void aNodeOfAnEarlierReleaseIsToldToSkipRevisions() throws Exception {
     client.bootstrap(address, 7, 1000, Optional.of(Snapshot.getDefaultInstance()), "");

@@ -202,7 +202,6 @@ class RoundsTest {
     assertEquals(image, applied.at("/spec/template/spec/containers/0/image").asText());
   }
 
-
   @Test
   void theCaOfADeletedClusterIsNobodysMistake() {
     cluster("}\nspec: {tls: {}}");

@@ -1,0 +1,2 @@
+/** The commands for keys, watches and leases. */
+package dev.kelvin.cli.keys;
