@@ -42,7 +42,10 @@ import java.util.function.BooleanSupplier;
 public abstract class ServerProcess implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
   private static final Duration ELECTION_LIMIT = Duration.ofSeconds(30);
-  private static final long END_SECONDS = 20;
+
+  /** A member with many clients drains them for 25 s. */
+  private static final long END_SECONDS = 45;
+
   private static final int LAST_LINES = 30;
   private static final RangeRequest SOME_KEY =
       RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
