@@ -26,7 +26,7 @@ public enum Feature {
   /** Members prove to each other that they are members. */
   PEER_PROOFS(1, 9, 0),
   /** A cluster knows the record that says who is primary, and takes events in parts. */
-  PRIMARY_RECORD(1, 9, 0);
+  PRIMARY_RECORD(1, 9, 32);
 
   /** The format of new clusters, to which the leader raises all others. */
   public static final int NEWEST_CLUSTER_FORMAT = all(Feature::clusterFormat).max().orElseThrow();

@@ -248,10 +248,13 @@ public final class CommandCodec {
     if (users.used() && version < Feature.USERS.commandVersion()) {
       return ApiError.MEMBER_TOO_OLD;
     }
-    int needed =
-        journal.getSkipsCount() > 0
-            ? Feature.SKIPPED_REVISIONS.commandVersion()
-            : Journals.isOn(journal) ? Feature.commandVersionOf(journal.getClusterFormat()) : 0;
+    int needed = Journals.isOn(journal) ? Feature.commandVersionOf(journal.getClusterFormat()) : 0;
+    if (journal.getSkipsCount() > 0) {
+      needed = Feature.SKIPPED_REVISIONS.commandVersion();
+    }
+    if (journal.getStandby().hasRecord()) {
+      needed = Feature.PRIMARY_RECORD.commandVersion();
+    }
     return version < needed ? ApiError.FORMAT_TOO_NEW : null;
   }
 }

@@ -95,7 +95,7 @@ public record Meta(
   /**
    * Returns the format of the row, which is also that of the whole store. It keeps out builds that
    * would let everybody in for lack of users, leave gaps in the journal or among the authors, let a
-   * standby take writes, drop read limits, or serve skipped revisions.
+   * standby take writes, drop read limits, serve skipped revisions, or ignore who is primary.
    */
   public int format() {
     return (indexed ? PLAIN : UNINDEXED)
@@ -104,7 +104,8 @@ public record Meta(
         + (Journals.hasAuthors(journal) ? Feature.AUTHORS.storeFlag() : 0)
         + ((Standbys.areAllowed(journal) ? Feature.STANDBY.storeFlag() : 0)
             | (journal.getReadLimits() ? Feature.READ_LIMITS.storeFlag() : 0))
-        + (journal.getSkipsCount() > 0 ? Feature.SKIPPED_REVISIONS.storeFlag() : 0);
+        + ((journal.getSkipsCount() > 0 ? Feature.SKIPPED_REVISIONS.storeFlag() : 0)
+            | (journal.getStandby().hasRecord() ? Feature.PRIMARY_RECORD.storeFlag() : 0));
   }
 
   /**
