@@ -151,7 +151,9 @@ public final class StandbyRequests {
   }
 
   public void install(InstallRequest request, Exchange exchange) {
-    whenAllowed(request, exchange, _ -> propose(CommandKind.INSTALL, request, null, exchange));
+    boolean extended = CommandCodec.refusal(Feature.SKIPPED_REVISIONS.commandVersion(), node.cluster()) == null;
+    var settled = request.toBuilder().setExtended(extended).build();
+    whenAllowed(settled, exchange, _ -> propose(CommandKind.INSTALL, settled, null, exchange));
   }
 
   /** The objects of the request are made only for root. */

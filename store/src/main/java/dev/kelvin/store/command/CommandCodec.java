@@ -1,4 +1,5 @@
 package dev.kelvin.store.command;
+import dev.kelvin.proto.standby.InstallRequest;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -61,7 +62,7 @@ public final class CommandCodec {
       case REPLAY -> ofReplay(payload);
       case TENANT -> ofTenantChange(payload);
       case STANDBY -> ofRoleChange(payload);
-      case INSTALL -> Feature.STANDBY.commandVersion();
+      case INSTALL -> ofInstall(payload);
       case AUTH -> Feature.USERS.commandVersion();
       default -> client.isNobody() ? 1 : Feature.USERS.commandVersion();
     };
@@ -105,6 +106,16 @@ public final class CommandCodec {
       // The store refuses it.
     }
     return Feature.JOURNAL.commandVersion();
+  }
+
+  /** An earlier release would refuse a snapshot that the other members install. */
+  private static int ofInstall(byte[] payload) {
+    try {
+      boolean extended = InstallRequest.parseFrom(payload).getExtended();
+      return (extended ? Feature.SKIPPED_REVISIONS : Feature.STANDBY).commandVersion();
+    } catch (InvalidProtocolBufferException e) {
+      return Feature.STANDBY.commandVersion();
+    }
   }
 
   /** An earlier release would go on at another revision after a failover, or drop a record. */

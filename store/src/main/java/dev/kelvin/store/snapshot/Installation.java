@@ -1,4 +1,5 @@
 package dev.kelvin.store.snapshot;
+import dev.kelvin.format.Feature;
 
 import com.google.common.io.ByteSource;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -97,7 +98,11 @@ public final class Installation {
       throws IOException, RocksDBException {
     try (var rows = DatabaseSource.latest(old.database(), old.meta());
         var content = ByteSource.concat(parts(rows)).openStream()) {
-      SnapshotFile.extract(content, request.getSizeBytes(), Path.of(path));
+      var header = SnapshotFile.extract(content, request.getSizeBytes(), Path.of(path)).header();
+      if (header.storeFormat() > Feature.SKIPPED_REVISIONS.storeFlag() && !request.getExtended()) {
+        // A member of the last release cannot read it, and all members must decide alike.
+        return Optional.empty();
+      }
     } catch (BadSnapshotFileException e) {
       return Optional.empty();
     }
