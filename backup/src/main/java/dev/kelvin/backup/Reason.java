@@ -7,6 +7,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public enum Reason {
   RUNNING,
+  OLD_CLUSTER_FORMAT,
   MIGRATING,
   STANDBY,
   STARTING,
@@ -35,7 +36,7 @@ public enum Reason {
   FAILED;
 
   public boolean isHealthy() {
-    return this == RUNNING || this == MIGRATING || this == STANDBY;
+    return this == RUNNING || this == OLD_CLUSTER_FORMAT || this == MIGRATING || this == STANDBY;
   }
 
   public String code() {

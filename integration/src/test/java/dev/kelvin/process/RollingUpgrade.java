@@ -218,6 +218,8 @@ class RollingUpgrade {
     var released = Releases.launcher(Releases.LAST);
     try (var cluster = LocalCluster.start(released, dir, "--cluster-format=1")) {
       Kv.put(cluster.nodes.getFirst(), "k", "before");
+      var backups = "file://" + Files.createDirectory(dir.resolve("backups"));
+      KelvinCommand.of(cluster.nodes.getFirst()).ok("backup", "save", backups);
       for (var build : List.of(NodeProcess.KELVIN, released)) {
         for (var node : leaderLast(cluster)) {
           node.stop();

@@ -1,4 +1,5 @@
 package dev.kelvin.backup.writer;
+import dev.kelvin.format.Feature;
 
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Condition;
@@ -153,7 +154,7 @@ final class Follower {
 
   private Optional<ChangeStream> connect(Cluster cluster, HistoryStatus status, Catalog catalog)
       throws IOException {
-    if (policy.continuous()) {
+    if (policy.continuous() && Feature.JOURNAL.isIn(status.getClusterFormat())) {
       var changes = resume(cluster, status, catalog);
       watch.begin(catalog);
       return Optional.of(changes);
@@ -166,7 +167,10 @@ final class Follower {
       watch.begin(catalog);
       begunId = catalog.id();
     }
-    state.enter(running("snapshots", catalog), Optional.of(catalog), Optional.empty());
+    var mode = policy.continuous()
+        ? new Condition(Reason.OLD_CLUSTER_FORMAT, "only snapshots are written until the upgrade of the cluster is finished")
+        : running("snapshots", catalog);
+    state.enter(mode, Optional.of(catalog), Optional.empty());
     return Optional.empty();
   }
 

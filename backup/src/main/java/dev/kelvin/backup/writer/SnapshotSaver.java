@@ -1,4 +1,5 @@
 package dev.kelvin.backup.writer;
+import dev.kelvin.format.Feature;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.kelvin.backup.ProgressStream;
@@ -76,7 +77,7 @@ public record SnapshotSaver(Repository repository, Cluster cluster, Consumer<Str
   private long date(Cluster.Download download) {
     var state = download.state();
     long clusterMillis =
-        Math.max(
+        !Feature.JOURNAL.isIn(state.getClusterFormat()) ? state.getNow().getTimeMillis() : Math.max(
             state.getLastMarkTimeMillis(),
             firstMarkMillis(state.getNow().getPosition().getRevision()));
     if (Marks.isFuture(clusterMillis)) {

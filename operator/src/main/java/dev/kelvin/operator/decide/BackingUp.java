@@ -130,4 +130,10 @@ public final class BackingUp implements Concern {
                     "its backup lacks the changes from %s to %s, so no moment between them can be restored"
                         .formatted(gap.from().time(), gap.to().time())));
   }
+
+  static Optional<Trouble> snapshotsOnly(View view) {
+    return started(view.facts().tasks())
+        .filter(writer -> writer.reason().equals("OldClusterFormat"))
+        .map(_ -> new Trouble("SnapshotsOnly", "its backup has only snapshots until all members have run this release"));
+  }
 }

@@ -26,6 +26,7 @@ final class Risks {
     SizeLimit.risk(view).ifPresent(risks::add);
     BackingUp.leftover(view).ifPresent(risks::add);
     BackingUp.gap(view).ifPresent(risks::add);
+    BackingUp.snapshotsOnly(view).ifPresent(risks::add);
     Migrating.risk(view).ifPresent(risks::add);
     UnusedSnapshot.risk(view).ifPresent(risks::add);
     UnrelatedBackups.risk(view).ifPresent(risks::add);

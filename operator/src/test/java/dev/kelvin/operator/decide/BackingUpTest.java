@@ -84,6 +84,8 @@ class BackingUpTest {
 
   @Test
   void whatCannotBeRestoredIsARisk() {
+    writerSays(true, "OldClusterFormat", 1);
+    assertEquals("SnapshotsOnly", given.condition(Condition.Type.AT_RISK).reason());
     writerSays(true, "Running", 1, SPAN);
     assertTrue(
         given.condition(Condition.Type.AT_RISK).message().contains("from Monday to Tuesday"));
