@@ -1,4 +1,6 @@
 package dev.kelvin.operator.admin;
+import java.net.URI;
+import java.net.URISyntaxException;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import dev.kelvin.format.Feature;
@@ -160,9 +162,19 @@ public final class AdminClient implements AutoCloseable {
         stub ->
             stub.join(
                 JoinRequest.newBuilder()
-                    .addAllMembers(members)
+                    .addAllMembers(members.stream().filter(AdminClient::isAddress).toList())
                     .setIncarnation(incarnation)
                     .build()));
+  }
+
+  /** A stored list of members can have an invalid address, with which a node refuses the call. */
+  private static boolean isAddress(String peer) {
+    try {
+      var uri = new URI("http://" + peer);
+      return uri.getHost() != null && uri.getPort() > 0 && uri.getPort() <= 65535;
+    } catch (URISyntaxException e) {
+      return false;
+    }
   }
 
   /** Makes a learner a voter. Any member can be called. */

@@ -1,4 +1,5 @@
 package dev.kelvin.operator.app;
+import java.util.regex.Pattern;
 
 import dev.kelvin.operator.children.Effective;
 import dev.kelvin.operator.crd.KvCluster;
@@ -14,6 +15,9 @@ import java.util.Optional;
  * that the operator brings, and reports how far it has come.
  */
 final class UpgradeGate {
+  /** The images of releases before the last one. */
+  private static final Pattern OLD_RELEASE = Pattern.compile(":0\\.[1-4]\\.[^/]*$");
+
   private final Upgrades upgrades;
   private final String version;
 
@@ -36,6 +40,10 @@ final class UpgradeGate {
         || present.get().equals(seen.image())
         || Effective.of(seen.cluster()).paused()) {
       return "";
+    }
+    if (OLD_RELEASE.matcher(present.get()).find()) {
+      // Also while its pods do not answer. It takes no turn, because it has no rolling update.
+      return seen.pods().isEmpty() ? "" : "runs %s; %s waits for a hibernation".formatted(present.get(), seen.image());
     }
     var annotations = seen.cluster().getMetadata().getAnnotations();
     var allowed = annotations == null ? null : annotations.get(Upgrades.ANNOTATION);

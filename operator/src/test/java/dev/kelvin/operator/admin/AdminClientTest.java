@@ -209,6 +209,14 @@ class AdminClientTest {
   }
 
   @Test
+  void aNodeJoinsAlthoughTheAddressOfAMemberIsInvalid() throws Exception {
+    client.join(address, 1000, List.of("no valid address", "under_score:2380", "a:2380"));
+    assertEquals(
+        List.of(JoinRequest.newBuilder().addMembers("a:2380").setIncarnation(1000).build()),
+        node.asked);
+  }
+
+  @Test
   void aNodeOfAnEarlierReleaseIsToldToSkipRevisions() throws Exception {
     client.bootstrap(address, 7, 1000, Optional.of(Snapshot.getDefaultInstance()), "");
     client.recover(address, 15, 7, 8, Optional.empty());

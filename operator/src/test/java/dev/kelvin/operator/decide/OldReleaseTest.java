@@ -19,6 +19,10 @@ class OldReleaseTest {
     assertEquals("MembersOutdated", given.waits());
     assertTrue(given.condition(Condition.Type.STALLED).message().contains("spec.hibernate"));
 
+    given.ephemeral = true;
+    assertTrue(given.condition(Condition.Type.STALLED).message().contains("operator of 0.5.0"));
+
+    given.ephemeral = false;
     given.hibernate = true;
     assertEquals(new Step.StopPod(2, 3), given.step());
   }
