@@ -72,7 +72,7 @@ final class Revisions {
       if (e.code() == ServerException.UNIMPLEMENTED) {
         throw new FailedException(
             Exit.FAILURE,
-            "the release of " + session.client().endpoint() + " records no times; give a revision");
+            session.client().endpoint() + " records no times; give a revision");
       }
       throw e;
     }

@@ -280,9 +280,9 @@ public final class Session implements AutoCloseable {
   }
 
   /**
-   * Makes a call that earlier releases do not have.
+   * Makes a call that etcd does not have.
    *
-   * @param lack what such a release cannot do
+   * @param lack what such a server cannot do
    */
   public <Q extends MessageLite, A extends MessageLite> A call(
       Method<Q, A> method, Q request, String lack) {
@@ -292,7 +292,7 @@ public final class Session implements AutoCloseable {
       if (e.code() == ServerException.UNIMPLEMENTED) {
         throw new FailedException(
             Exit.FAILURE,
-            "the release of " + client().endpoint() + " cannot " + lack + "; upgrade the node");
+            client().endpoint() + " cannot " + lack + "; this needs Kelvin 0.5.0 or later");
       }
       throw e;
     }

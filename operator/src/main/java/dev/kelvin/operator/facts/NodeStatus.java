@@ -67,7 +67,7 @@ public record NodeStatus(
    *
    * @param sizeBytes the size of its file system, or its limit if that is less; 0 if it is unknown
    * @param neededBytes the least size at which it takes writes; 0 if it does not count its files
-   * @param fileSystemBytes the size of its file system; 0 in versions that take no limit
+   * @param fileSystemBytes the size of its file system
    * @param storeBytes the size of its store; 0 while it runs no member
    */
   public record Disk(
