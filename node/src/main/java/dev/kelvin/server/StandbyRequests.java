@@ -151,7 +151,8 @@ public final class StandbyRequests {
   }
 
   public void install(InstallRequest request, Exchange exchange) {
-    boolean extended = CommandCodec.refusal(Feature.SKIPPED_REVISIONS.commandVersion(), node.cluster()) == null;
+    boolean extended =
+        CommandCodec.refusal(Feature.SKIPPED_REVISIONS.commandVersion(), node.cluster()) == null;
     var settled = request.toBuilder().setExtended(extended).build();
     whenAllowed(settled, exchange, _ -> propose(CommandKind.INSTALL, settled, null, exchange));
   }

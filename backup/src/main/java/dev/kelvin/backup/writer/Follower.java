@@ -1,5 +1,4 @@
 package dev.kelvin.backup.writer;
-import dev.kelvin.format.Feature;
 
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Condition;
@@ -14,6 +13,7 @@ import dev.kelvin.backup.repository.Timeline;
 import dev.kelvin.client.NoEndpointException;
 import dev.kelvin.client.ServerException;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.format.Feature;
 import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.proto.history.JournalPosition;
 import dev.kelvin.proto.history.Lineage;
@@ -167,9 +167,12 @@ final class Follower {
       watch.begin(catalog);
       begunId = catalog.id();
     }
-    var mode = policy.continuous()
-        ? new Condition(Reason.OLD_CLUSTER_FORMAT, "only snapshots are written until the upgrade of the cluster is finished")
-        : running("snapshots", catalog);
+    var mode =
+        policy.continuous()
+            ? new Condition(
+                Reason.OLD_CLUSTER_FORMAT,
+                "only snapshots are written until the upgrade of the cluster is finished")
+            : running("snapshots", catalog);
     state.enter(mode, Optional.of(catalog), Optional.empty());
     return Optional.empty();
   }

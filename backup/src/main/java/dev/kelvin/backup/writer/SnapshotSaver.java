@@ -1,5 +1,4 @@
 package dev.kelvin.backup.writer;
-import dev.kelvin.format.Feature;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.kelvin.backup.ProgressStream;
@@ -11,6 +10,7 @@ import dev.kelvin.backup.repository.Extent;
 import dev.kelvin.backup.repository.Marks;
 import dev.kelvin.backup.repository.Repository;
 import dev.kelvin.backup.repository.Timeline;
+import dev.kelvin.format.Feature;
 import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.proto.history.Mark;
 import dev.kelvin.text.Bytes;
@@ -77,9 +77,11 @@ public record SnapshotSaver(Repository repository, Cluster cluster, Consumer<Str
   private long date(Cluster.Download download) {
     var state = download.state();
     long clusterMillis =
-        !Feature.JOURNAL.isIn(state.getClusterFormat()) ? state.getNow().getTimeMillis() : Math.max(
-            state.getLastMarkTimeMillis(),
-            firstMarkMillis(state.getNow().getPosition().getRevision()));
+        !Feature.JOURNAL.isIn(state.getClusterFormat())
+            ? state.getNow().getTimeMillis()
+            : Math.max(
+                state.getLastMarkTimeMillis(),
+                firstMarkMillis(state.getNow().getPosition().getRevision()));
     if (Marks.isFuture(clusterMillis)) {
       warnings.accept(
           "the cluster has dated its last write %s, in the future; check the clocks of the nodes and of this machine"

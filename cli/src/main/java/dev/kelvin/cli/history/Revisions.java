@@ -71,8 +71,7 @@ final class Revisions {
     } catch (ServerException e) {
       if (e.code() == ServerException.UNIMPLEMENTED) {
         throw new FailedException(
-            Exit.FAILURE,
-            session.client().endpoint() + " records no times; give a revision");
+            Exit.FAILURE, session.client().endpoint() + " records no times; give a revision");
       }
       throw e;
     }

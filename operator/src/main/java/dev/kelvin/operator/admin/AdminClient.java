@@ -1,6 +1,4 @@
 package dev.kelvin.operator.admin;
-import java.net.URI;
-import java.net.URISyntaxException;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import dev.kelvin.format.Feature;
@@ -31,6 +29,8 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,5 +1,4 @@
 package dev.kelvin.operator.app;
-import java.util.regex.Pattern;
 
 import dev.kelvin.operator.children.Effective;
 import dev.kelvin.operator.crd.KvCluster;
@@ -9,6 +8,7 @@ import dev.kelvin.operator.facts.Operation.Kind;
 import dev.kelvin.operator.observe.Observation;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Connects the rounds of a cluster with {@link Upgrades}: asks before the cluster gets the version
@@ -43,7 +43,9 @@ final class UpgradeGate {
     }
     if (OLD_RELEASE.matcher(present.get()).find()) {
       // Also while its pods do not answer. It takes no turn, because it has no rolling update.
-      return seen.pods().isEmpty() ? "" : "runs %s; %s waits for a hibernation".formatted(present.get(), seen.image());
+      return seen.pods().isEmpty()
+          ? ""
+          : "runs %s; %s waits for a hibernation".formatted(present.get(), seen.image());
     }
     var annotations = seen.cluster().getMetadata().getAnnotations();
     var allowed = annotations == null ? null : annotations.get(Upgrades.ANNOTATION);

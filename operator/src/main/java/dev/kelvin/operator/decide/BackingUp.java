@@ -134,6 +134,10 @@ public final class BackingUp implements Concern {
   static Optional<Trouble> snapshotsOnly(View view) {
     return started(view.facts().tasks())
         .filter(writer -> writer.reason().equals("OldClusterFormat"))
-        .map(_ -> new Trouble("SnapshotsOnly", "its backup has only snapshots until all members have run this release"));
+        .map(
+            _ ->
+                new Trouble(
+                    "SnapshotsOnly",
+                    "its backup has only snapshots until all members have run this release"));
   }
 }

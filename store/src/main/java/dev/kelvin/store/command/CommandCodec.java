@@ -1,5 +1,4 @@
 package dev.kelvin.store.command;
-import dev.kelvin.proto.standby.InstallRequest;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -12,6 +11,7 @@ import dev.kelvin.format.Feature;
 import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.proto.journal.JournalState;
 import dev.kelvin.proto.migration.ReplayRequest;
+import dev.kelvin.proto.standby.InstallRequest;
 import dev.kelvin.proto.standby.StandbyCommand;
 import dev.kelvin.proto.tenant.TenantCommand;
 import dev.kelvin.store.model.ClusterState;

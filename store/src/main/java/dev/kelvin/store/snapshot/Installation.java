@@ -1,9 +1,9 @@
 package dev.kelvin.store.snapshot;
-import dev.kelvin.format.Feature;
 
 import com.google.common.io.ByteSource;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kelvin.error.FileErrors;
+import dev.kelvin.format.Feature;
 import dev.kelvin.proto.migration.ReplayRequest;
 import dev.kelvin.proto.standby.InstallRequest;
 import dev.kelvin.raft.SnapshotMeta;
