@@ -80,6 +80,7 @@ class TenantApiServersIT {
         .withEnv("KELVIN_KEY_FILE", "/tls/" + name + ".key")
         .withEnv("KELVIN_TRUSTED_CA_FILE", "/tls/ca.crt")
         .withEnv("KELVIN_CLIENT_CERT_AUTH", "true")
+        .withEnv("KELVIN_PEER_OPEN", "true")
         .withEnv("KELVIN_MEMORY", "768MiB");
   }
 
