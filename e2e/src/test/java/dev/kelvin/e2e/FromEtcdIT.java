@@ -76,7 +76,7 @@ class FromEtcdIT {
   void aSnapshotOfEtcdFoundsACluster() {
     COPY.awaitSettled(1);
     assertSays("second", COPY.kelvin(APP, "get app/k"));
-    assertSays("compacted", COPY.kelvin(APP, "get app/k --rev 2"));
+    assertSays("first", COPY.kelvin(APP, "get app/k --rev 2"));
     assertTrue(COPY.status().condition("AtRisk").message().contains("another user app"));
   }
 
