@@ -200,10 +200,10 @@ public record ApiError(int code, String text) {
 
   public static final ApiError OLD_FORMAT =
       failedPrecondition(
-          "this works when the upgrade of the cluster is finished; upgrade and start all members, or remove them");
+          "this works when the upgrade of the cluster is finished; kelvin admin status names the members that hold it up");
   public static final ApiError RELEASE_TOO_OLD =
       failedPrecondition(
-          "a member before 0.5.0 cannot run beside this release; upgrade all members to 0.5.0 first, or stop all and start them with this release");
+          "a member before 0.5.0 cannot run beside this release; start each member with 0.5.0 first, also one that has this release already; or save a snapshot, stop all, and start them with this release");
   public static final ApiError FORMAT_TOO_NEW =
       failedPrecondition(
           "this cluster has a format that the release of the node cannot read; start a later one");

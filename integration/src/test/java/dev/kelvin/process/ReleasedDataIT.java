@@ -115,6 +115,18 @@ class ReleasedDataIT {
         // The format stays until the last member has shown that it reads the newest.
         nodes.subList(1, nodes.size()).forEach(NodeProcess::start);
         holdsEverything(nodes.getLast().awaitReady(), clusterFormat);
+        var status =
+            KelvinCommand.of(nodes.getLast())
+                .ok(
+                    "admin",
+                    "status",
+                    "--node=" + nodes.getLast().peerAddress(),
+                    "--user=root:second-root");
+        assertEquals(
+            clusterFormat < Feature.NEWEST_CLUSTER_FORMAT,
+            status.contains(
+                "(%s): start it with this release".formatted(members.getMembers(0).getName())),
+            status);
         nodes.getFirst().start();
         for (var node : nodes) {
           holdsEverything(node.awaitReady(), Feature.NEWEST_CLUSTER_FORMAT);

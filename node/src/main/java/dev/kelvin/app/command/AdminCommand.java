@@ -19,6 +19,7 @@ import dev.kelvin.datadir.Ids;
 import dev.kelvin.datadir.MemberFolder;
 import dev.kelvin.datadir.OwnerToken;
 import dev.kelvin.error.FileErrors;
+import dev.kelvin.format.Feature;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerChannels;
 import dev.kelvin.peer.PeerClocks;
@@ -363,6 +364,13 @@ final class AdminCommand {
     }
     if (status.getStandby().getRole() != ClusterRole.PRIMARY) {
       out.printf("role         %s%n", status.getStandby().getRole());
+    }
+    for (var member : status.getMembersList()) {
+      if (member.getFormat() < Feature.OLDEST_COMMAND_VERSION) {
+        out.printf(
+            "upgrade      waits for member %016x (%s): start it with this release, or remove it%n",
+            member.getId(), member.getName());
+      }
     }
     for (long ancestor : status.getAncestorsList()) {
       out.printf("recovered of %016x%n", ancestor);
