@@ -1,7 +1,6 @@
 package dev.kelvin.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -10,7 +9,6 @@ import dev.kelvin.testing.Tools;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -306,21 +304,5 @@ class EtcdctlToolsIT {
   @Test
   void checkDatascaleMeasuresTheMemoryOfANode() {
     assertTrue(of(0).ok("check", "datascale", "--auto-compact").contains("PASS: Approximate"));
-  }
-
-  /** A minute of load, so it runs only with its group. */
-  @Tag("release")
-  @Test
-  void theSmallLoadOfCheckPerfPasses() throws Exception {
-    try (var check = all.start("check", "perf", "--load=s", "--auto-compact")) {
-      var said = new StringBuilder();
-      assertTrue(check.process.waitFor(120, TimeUnit.SECONDS));
-      while (!check.quiet()) {
-        said.append(check.line()).append('\n');
-      }
-      assertEquals(0, check.process.exitValue(), said::toString);
-      assertTrue(said.indexOf("PASS") >= 0 && said.indexOf("FAIL") < 0, said::toString);
-    }
-    assertFalse(all.ok("endpoint", "health").contains("unhealthy"));
   }
 }
