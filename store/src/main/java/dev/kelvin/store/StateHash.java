@@ -25,6 +25,7 @@ import java.util.Arrays;
 final class StateHash {
   private final DatabaseSource source;
   private final Meta meta;
+  private boolean comparesCopies;
 
   StateHash(DatabaseSource source) {
     this.source = source;
@@ -39,6 +40,7 @@ final class StateHash {
    * @param asked the revision; 0 or less for the current one
    */
   Outcome hash(long asked) {
+    comparesCopies = true;
     return hash(asked, true);
   }
 
@@ -98,7 +100,9 @@ final class StateHash {
   private void versions(long first, long revision, LogicalHash hash) {
     if (first >= revision) {
       LiveVersions.visit(
-          source, revision, (key, version) -> hash.add(RowFormat.historyPrefix(key), version));
+          source,
+          revision,
+          (key, version) -> addWhole(hash, RowFormat.historyPrefix(key), version));
       return;
     }
     byte[] current = null;
@@ -130,7 +134,7 @@ final class StateHash {
           add(hash, current, alive);
           alive = null;
           if (version.mod() <= revision) {
-            hash.add(prefix, version.deleted() ? version : source.withValue(version));
+            addWhole(hash, prefix, version);
           }
         }
       }
@@ -141,7 +145,19 @@ final class StateHash {
 
   private void add(LogicalHash hash, byte[] prefix, Version alive) {
     if (alive != null && !alive.deleted()) {
-      hash.add(prefix, source.withValue(alive));
+      addWhole(hash, prefix, alive);
+    }
+  }
+
+  /** Ranges read a small value from the row of its key, and watches from its event. Both count. */
+  private void addWhole(LogicalHash hash, byte[] prefix, Version version) {
+    var whole = version.deleted() ? version : source.withValue(version);
+    hash.add(prefix, whole);
+    if (comparesCopies && !whole.deleted() && whole.value().size() <= RowFormat.INLINE_BYTES) {
+      var ofEvent = source.withValue(version.with(null));
+      if (!ofEvent.value().equals(whole.value())) {
+        hash.add(prefix, ofEvent);
+      }
     }
   }
 }

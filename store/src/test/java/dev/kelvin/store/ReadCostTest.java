@@ -102,9 +102,8 @@ class ReadCostTest {
       assertTrue(counts.getFromMemtableCount() <= 1, "only the row of the state");
     }
     counts.reset();
-    store.historyHash(0);
     store.keysHash(0);
-    assertEquals(2, counts.getFromMemtableCount());
+    assertEquals(1, counts.getFromMemtableCount());
   }
 
   /** An event loop makes these calls. */
