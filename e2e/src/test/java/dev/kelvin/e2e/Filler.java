@@ -7,6 +7,7 @@ import dev.kelvin.client.Client;
 import dev.kelvin.client.Endpoint;
 import dev.kelvin.client.Method;
 import dev.kelvin.client.ServerException;
+import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.CompactionRequest;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
@@ -58,9 +59,14 @@ final class Filler implements AutoCloseable {
     var deleted = client.call(Method.DELETE, all.build());
     assertEquals(keys, deleted.getDeleted());
     keys = 0;
-    client.call(
-        Method.COMPACT,
-        CompactionRequest.newBuilder().setRevision(deleted.getHeader().getRevision()).build());
+    try {
+      client.call(
+          Method.COMPACT,
+          CompactionRequest.newBuilder().setRevision(deleted.getHeader().getRevision()).build());
+    } catch (ServerException e) {
+      // A full member compacts by itself, and can be first.
+      assertEquals(ApiError.COMPACTED.text(), e.getMessage());
+    }
   }
 
   private static ByteString key(int number) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
+import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.CompactionRequest;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
@@ -162,6 +163,7 @@ class SmallVolumeIT {
   private void delete(LocalCluster cluster, String... prefixes) {
     var first = cluster.nodes.getFirst();
     long revision = 0;
+    long before = first.status().getDbSize();
     for (var prefix : prefixes) {
       var deleted =
           first
@@ -174,8 +176,12 @@ class SmallVolumeIT {
       keys.addAndGet(-deleted.getDeleted());
       revision = deleted.getHeader().getRevision();
     }
-    long before = first.status().getDbSize();
-    first.kv().compact(CompactionRequest.newBuilder().setRevision(revision).build());
+    try {
+      first.kv().compact(CompactionRequest.newBuilder().setRevision(revision).build());
+    } catch (StatusRuntimeException e) {
+      // A full member compacts by itself, and can be first.
+      assertEquals(ApiError.COMPACTED.text(), e.getStatus().getDescription());
+    }
     for (var node : cluster.nodes) {
       node.await(
           node.name + " has space again",
