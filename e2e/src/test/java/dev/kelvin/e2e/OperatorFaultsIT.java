@@ -58,7 +58,8 @@ class OperatorFaultsIT {
 
   @Test
   void everyOperationCompletesWhereverTheOperatorHalts() {
-    cluster.apply("{replicas: 1, storage: {size: 1Gi, storageClassName: %s}}".formatted(CLASS));
+    // A smaller volume would limit the memtables, and the only member would restart when it grows.
+    cluster.apply("{replicas: 1, storage: {size: 10Gi, storageClassName: %s}}".formatted(CLASS));
     cluster.awaitSettled(1);
     var id = cluster.status().clusterId();
     halted("founding", "ApplyChildren", "RecordFounding", "MarkFounding", "Bootstrap");
