@@ -25,23 +25,27 @@ import java.util.Arrays;
 final class StateHash {
   private final DatabaseSource source;
   private final Meta meta;
-  private boolean comparesCopies;
+  private final boolean comparesCopies;
 
   StateHash(DatabaseSource source) {
+    this(source, false);
+  }
+
+  private StateHash(DatabaseSource source, boolean comparesCopies) {
     this.source = source;
+    this.comparesCopies = comparesCopies;
     meta = source.meta();
   }
 
   /**
-   * Computes the answer to HashKV in cluster format 1: a CRC-32C over what can be read at a
-   * revision. These are the versions written after the last compaction and those that the
-   * compaction left alive. Rows that wait to be removed do not count.
+   * Computes what members compare to find damage: a CRC-32C over what can be read at a revision.
+   * These are the versions written after the last compaction and those that the compaction left
+   * alive. Rows that wait to be removed do not count.
    *
    * @param asked the revision; 0 or less for the current one
    */
-  Outcome hash(long asked) {
-    comparesCopies = true;
-    return hash(asked, true);
+  static Outcome ofHistory(DatabaseSource source, long asked) {
+    return new StateHash(source, true).hash(asked, true);
   }
 
   /**

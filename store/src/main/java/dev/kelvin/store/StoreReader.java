@@ -157,7 +157,7 @@ public abstract sealed class StoreReader implements Reader permits Store {
 
   /** The hash that members compare. It includes the history, and is the same in all formats. */
   public Outcome historyHash(long revision) {
-    return live.read(source -> new StateHash(source).hash(revision));
+    return live.read(source -> StateHash.ofHistory(source, revision));
   }
 
   @Override

@@ -101,9 +101,8 @@ class HashTest {
       while (!database.retired()) {
         Thread.onSpinWait();
       }
-      var hash = new StateHash(source);
-      assertThrows(RangeCursor.GoneException.class, () -> hash.hash(0));
-      assertThrows(RangeCursor.GoneException.class, hash::hash);
+      assertThrows(RangeCursor.GoneException.class, () -> StateHash.ofHistory(source, 0));
+      assertThrows(RangeCursor.GoneException.class, new StateHash(source)::hash);
     } finally {
       database.release();
     }
