@@ -17,7 +17,7 @@ class OldOperatorIT {
   @Test
   void aClusterKeepsItsPodsUntilAHibernationUpgradesIt() {
     assumeFalse(Kubernetes.given(), "copies the images of a release into K3s");
-    UpgradeChecks.installRelease("6941ef5d", "0.4.0-SNAPSHOT");
+    UpgradeIT.installRelease("6941ef5d", "0.4.0-SNAPSHOT");
     demo.applyWithDefaults(
         "{replicas: 3, storage: {size: 1Gi}, resources: {requests: {cpu: 100m}}}");
     demo.awaitSettled(3);

@@ -7,10 +7,13 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The operator of the last release, with its clusters, is upgraded to this build. */
-abstract class UpgradeChecks {
-  private static final Scenario SCENARIO = InstallationIT.UPGRADE;
+@Isolated("replaces the operator")
+class UpgradeIT {
+  @RegisterExtension static final Scenario SCENARIO = new Scenario(Kubernetes::get);
 
   private static final String RELEASE_COMMIT = "39d6f011";
 
