@@ -7,34 +7,31 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.testing.Tools;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A minute of load, of which etcdctl judges the latency. So no other test runs beside it. */
+/** A minute of etcdctl's load. Its verdict on speed depends on the machine, and does not count. */
 @Tag("slow")
 @Tag("release")
 class CheckPerfIT {
   @TempDir Path dir;
 
   @Test
-  void theSmallLoadOfCheckPerfPasses() throws Exception {
+  void checkPerfMeetsNoErrorAndCleansUp() {
     Tools.assumeOnPath("etcdctl");
     try (var cluster = LocalCluster.start(dir)) {
       var addresses = cluster.nodes.stream().map(NodeProcess::clientAddress);
       var all = new Etcdctl(addresses.collect(Collectors.joining(",")));
-      try (var check = all.start("check", "perf", "--load=s", "--auto-compact")) {
-        var said = new StringBuilder();
-        assertTrue(check.process.waitFor(120, TimeUnit.SECONDS));
-        while (!check.quiet()) {
-          said.append(check.line()).append('\n');
-        }
-        assertEquals(0, check.process.exitValue(), said::toString);
-        assertTrue(said.indexOf("PASS") >= 0 && said.indexOf("FAIL") < 0, said::toString);
-      }
-      assertFalse(all.ok("endpoint", "health").contains("unhealthy"));
+
+      var check = all.run("--dial-timeout=20s", "check", "perf", "--load=s", "--auto-compact");
+
+      assertTrue(check.out().contains("Throughput"), check::toString);
+      assertFalse(check.out().contains("too many errors"), check::toString);
+      assertEquals("", all.ok("get", "--prefix", "/etcdctl-check-perf/", "--keys-only"));
+      assertTrue(all.refused("get", "any", "--rev=2").contains("has been compacted"));
+      cluster.awaitEqualHashes();
     }
   }
 }
