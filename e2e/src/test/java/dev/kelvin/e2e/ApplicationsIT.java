@@ -222,10 +222,12 @@ class ApplicationsIT {
   private void moveVolumes() {
     NODES.addStorageClass("other", false);
     cluster.patch("{\"storage\": {\"storageClassName\": \"other\"}}");
+    // After scaling, the claims of the removed members remain.
+    var claims = "get pvc data-demo-0 data-demo-1 data-demo-2 --ignore-not-found";
     Await.until(
         "all volumes have the new class",
         PATIENCE.multipliedBy(2),
-        () -> SCENARIO.kubectl("get pvc -o jsonpath='{.items[*].spec.storageClassName}'"),
+        () -> SCENARIO.kubectl(claims + " -o jsonpath='{.items[*].spec.storageClassName}'"),
         "other other other"::equals);
   }
 
