@@ -103,8 +103,8 @@ soak: sim chaos differential fuzz test-all ## runs sim, chaos, differential, fuz
 	  -Dkelvin.gaps.seeds=50 -Dkelvin.idle.seconds=660 -Dkelvin.stops=10 -Dkelvin.outage.seconds=60 -Dkelvin.damage.seeds=1000
 	for form in mebibytes=512 mebibytes=2048 values=10; do \
 	  $(NODE_TESTS) -Dit.test=SmallVolumeIT -Dkelvin.volume.$$form || exit; done
-	@$(MAKE) --no-print-directory e2e TEST=ApiServerIT,ThreeNodesIT \
-	  E2E_OPTIONS='-Dkelvin.migration.objects=10000 -Dkelvin.check.rate=100'
+	@$(MAKE) --no-print-directory e2e TEST=ApiServerIT,ApplicationsIT,ThreeNodesIT \
+	  E2E_OPTIONS='-Dkelvin.migration.objects=10000 -Dkelvin.applications.clients=300 -Dkelvin.check.rate=100'
 
 sim: jdk ## simulates clusters with faults: SEEDS=1000 clusters, or one again with SEED=n
 	@$(MVN) -pl node -am test-compile

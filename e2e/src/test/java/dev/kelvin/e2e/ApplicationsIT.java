@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * 300 clients hold watches, leases and locks while the operator works, in an order that {@code
+ * Clients hold watches, leases and locks while the operator works, in an order that {@code
  * -Dkelvin.applications.seed} draws again. They reach the members through a service.
  */
 @NullMarked
@@ -42,9 +42,11 @@ class ApplicationsIT {
   @Order(2)
   static final Scenario SCENARIO = new Scenario(NODES::kubernetes);
 
-  private static final int GO_CLIENTS = 240;
-  private static final int OTHER_CLIENTS = 30;
-  private static final int CLIENTS = GO_CLIENTS + 2 * OTHER_CLIENTS;
+  /** A multiple of 20. Three Kubernetes nodes and 300 clients need more than two busy cores. */
+  private static final int CLIENTS = Integer.getInteger("kelvin.applications.clients", 40);
+
+  private static final int OTHER_CLIENTS = CLIENTS / 10;
+  private static final int GO_CLIENTS = CLIENTS - 2 * OTHER_CLIENTS;
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 
   private final Cluster cluster = new Cluster(SCENARIO, "demo");
