@@ -13,7 +13,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** The operator of the last release, with its clusters, is upgraded to this build. */
 @Isolated("replaces the operator")
 class UpgradeIT {
-  @RegisterExtension static final Scenario SCENARIO = new Scenario(Kubernetes::get);
+  @RegisterExtension static final Scenario SCENARIO = new Scenario();
 
   private static final String RELEASE_COMMIT = "39d6f011";
 
