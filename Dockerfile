@@ -4,7 +4,7 @@
 # Written for every builder, also the one without BuildKit, which goes through all stages up to the target.
 ARG JDK=eclipse-temurin:25-jdk
 ARG JRE=eclipse-temurin:25-jre
-ARG VERSION=0.6.0-SNAPSHOT
+ARG VERSION=0.7.0-SNAPSHOT
 
 # ---- the programs
 FROM ${JDK} AS build

@@ -1,7 +1,7 @@
 # Three nodes on this machine, until `docker compose down`; their data stay in volumes (`down --volumes`).
 # Clients connect to 127.0.0.1:2379, 22379 and 32379, and HTTP clients to 2381, 22381 and 32381.
 x-node: &node
-  image: kelvin/node:0.6.0-SNAPSHOT
+  image: kelvin/node:0.7.0-SNAPSHOT
   build: .
   restart: unless-stopped
   healthcheck:

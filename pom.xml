@@ -6,7 +6,7 @@
 
   <groupId>dev.kelvin</groupId>
   <artifactId>kelvin</artifactId>
-  <version>0.6.0-SNAPSHOT</version>
+  <version>0.7.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Kelvin</name>
   <description>A strongly consistent key-value store that Kubernetes runs for you</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.kelvin</groupId>
     <artifactId>kelvin</artifactId>
-    <version>0.6.0-SNAPSHOT</version>
+    <version>0.7.0-SNAPSHOT</version>
   </parent>
   <artifactId>kelvin-operator</artifactId>
   <name>Kelvin operator</name>

@@ -11,7 +11,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: kelvin-operator
     app.kubernetes.io/name: kelvin-operator
-    app.kubernetes.io/version: 0.6.0-SNAPSHOT
+    app.kubernetes.io/version: 0.7.0-SNAPSHOT
   name: kvclusters.kelvin.dev
 spec:
   group: kelvin.dev
@@ -2951,7 +2951,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: kelvin-operator
     app.kubernetes.io/name: kelvin-operator
-    app.kubernetes.io/version: 0.6.0-SNAPSHOT
+    app.kubernetes.io/version: 0.7.0-SNAPSHOT
   name: kvbackups.kelvin.dev
 spec:
   group: kelvin.dev
@@ -3069,7 +3069,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: kelvin-operator
     app.kubernetes.io/name: kelvin-operator
-    app.kubernetes.io/version: 0.6.0-SNAPSHOT
+    app.kubernetes.io/version: 0.7.0-SNAPSHOT
   name: kvtenants.kelvin.dev
 spec:
   group: kelvin.dev

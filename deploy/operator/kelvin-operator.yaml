@@ -9,7 +9,7 @@ metadata:
   labels:
     app.kubernetes.io/name: kelvin-operator
     app.kubernetes.io/instance: "kelvin-operator"
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -18,7 +18,7 @@ metadata:
   labels:
     app.kubernetes.io/name: kelvin-operator
     app.kubernetes.io/instance: "kelvin-operator"
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
@@ -36,7 +36,7 @@ metadata:
   labels:
     app.kubernetes.io/name: kelvin-operator
     app.kubernetes.io/instance: "kelvin-operator"
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-view: "true"
@@ -52,7 +52,7 @@ metadata:
   labels:
     app.kubernetes.io/name: kelvin-operator
     app.kubernetes.io/instance: "kelvin-operator"
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
 rules:
 - apiGroups: [kelvin.dev]
   resources: [kvclusters]
@@ -138,7 +138,7 @@ metadata:
   labels:
     app.kubernetes.io/name: kelvin-operator
     app.kubernetes.io/instance: "kelvin-operator"
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -157,7 +157,7 @@ metadata:
   labels:
     app.kubernetes.io/name: kelvin-operator
     app.kubernetes.io/instance: "kelvin-operator"
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
 rules:
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
@@ -171,7 +171,7 @@ metadata:
   labels:
     app.kubernetes.io/name: kelvin-operator
     app.kubernetes.io/instance: "kelvin-operator"
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -189,7 +189,7 @@ metadata:
   labels:
     app.kubernetes.io/name: kelvin-operator
     app.kubernetes.io/instance: "kelvin-operator"
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
 spec:
   selector:
     app.kubernetes.io/name: kelvin-operator
@@ -208,7 +208,7 @@ metadata:
   labels:
     app.kubernetes.io/name: kelvin-operator
     app.kubernetes.io/instance: "kelvin-operator"
-    app.kubernetes.io/version: "0.6.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
 spec:
   replicas: 2
   strategy:
@@ -265,7 +265,7 @@ spec:
           matchLabelKeys: [pod-template-hash]
       containers:
       - name: operator
-        image: "kelvin/operator:0.6.0-SNAPSHOT"
+        image: "kelvin/operator:0.7.0-SNAPSHOT"
         imagePullPolicy: IfNotPresent
         env:
         - name: KELVIN_WATCH_NAMESPACES
