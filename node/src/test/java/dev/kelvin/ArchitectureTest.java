@@ -49,6 +49,7 @@ class ArchitectureTest {
           "lease",
           "compaction",
           "replica",
+          "amnesia",
           "peer",
           "transport",
           "watch",
@@ -132,7 +133,7 @@ class ArchitectureTest {
           .resideInAPackage("dev.kelvin.raft..")
           .should()
           .onlyDependOnClassesThat(
-              resideInAPackage("dev.kelvin.raft..")
+              resideInAnyPackage("dev.kelvin.raft..", "org.jspecify..")
                   .or(
                       resideInAPackage("java..")
                           .and(

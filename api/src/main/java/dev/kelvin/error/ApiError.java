@@ -265,6 +265,10 @@ public record ApiError(int code, String text) {
           "kelvin: this cluster serves no requests until all members of --initial-cluster have joined");
   public static final ApiError DAMAGED =
       new ApiError(UNAVAILABLE, "kelvin: the data of this node is damaged; ask another node");
+  public static final ApiError ABSTAINING =
+      new ApiError(
+          UNAVAILABLE,
+          "kelvin: the data of this member has gone back in time, or differs from that of others; ask another member");
   public static final ApiError DISK_FULL =
       new ApiError(UNAVAILABLE, "kelvin: the disk of this node is full; ask another node");
   public static final ApiError NO_ROOM_TO_DEFRAGMENT =
@@ -304,6 +308,7 @@ public record ApiError(int code, String text) {
               FORMING,
               UNCONFIRMED,
               DAMAGED,
+              ABSTAINING,
               DISK_FULL,
               REMOVED)
           .map(ApiError::text)

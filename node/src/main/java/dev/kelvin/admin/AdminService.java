@@ -26,6 +26,7 @@ import dev.kelvin.proto.care.RemoveRequest;
 import dev.kelvin.proto.care.ResetRootRequest;
 import dev.kelvin.proto.care.Routing;
 import dev.kelvin.proto.care.SetAsideRequest;
+import dev.kelvin.proto.care.SkipRevisionsRequest;
 import dev.kelvin.proto.care.Snapshot;
 import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.care.StatusResponse;
@@ -80,6 +81,8 @@ public final class AdminService extends CareGrpc.CareImplBase {
     void resetRoot(String password);
 
     void demote(DemoteRequest request);
+
+    void skipRevisions(long clusterId);
 
     void leave();
 
@@ -143,6 +146,7 @@ public final class AdminService extends CareGrpc.CareImplBase {
         .setLastIndex(all.getLastIndex())
         .setLastTerm(all.getLastTerm())
         .setShortOfSpace(all.getShortOfSpace())
+        .setAbstention(all.getAbstention().isEmpty() ? "" : "this member abstains")
         .setPeerUrl(all.getPeerUrl())
         .setJsonAddress(all.getJsonAddress())
         .build();
@@ -211,6 +215,11 @@ public final class AdminService extends CareGrpc.CareImplBase {
   @Override
   public void demote(DemoteRequest request, StreamObserver<StatusResponse> answer) {
     live(answer, () -> life.demote(request));
+  }
+
+  @Override
+  public void skipRevisions(SkipRevisionsRequest request, StreamObserver<StatusResponse> answer) {
+    live(answer, () -> life.skipRevisions(request.getClusterId()));
   }
 
   private static PeerAddress address(String said) {

@@ -1,5 +1,6 @@
 package dev.kelvin.admin;
 
+import dev.kelvin.amnesia.WitnessFile;
 import dev.kelvin.config.StorageSettings;
 import dev.kelvin.datadir.DataCheck;
 import dev.kelvin.datadir.DataDirectory;
@@ -7,6 +8,7 @@ import dev.kelvin.datadir.Identity;
 import dev.kelvin.datadir.Storage;
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.log.FileDisk;
+import dev.kelvin.proto.amnesia.WitnessRecord;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntryKind;
 import dev.kelvin.raft.HardState;
@@ -56,6 +58,10 @@ public final class ClusterRecovery {
       // Members that join later must get a snapshot. From the log they would apply the ID of the
       // old cluster, and maybe a removal of the survivor.
       log.reset(store.applied().index(), store.applied().term());
+    }
+    try (var witnessFile = WitnessFile.open(new FileDisk(directory.raft()))) {
+      // The survivor has promised nothing to the new cluster.
+      witnessFile.save(WitnessRecord.getDefaultInstance());
     }
     if (identity.bump() != 0) {
       // A repetition after a crash skips more revisions, which does no harm.

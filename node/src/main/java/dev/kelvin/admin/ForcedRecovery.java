@@ -80,7 +80,7 @@ public final class ForcedRecovery {
             DataCheck.open(
                 directory.raft(),
                 () -> Storage.openLog(new FileDisk(directory.raft()), config.storage()));
-        var store = RaftGroup.openStore(directory, files, config.storage(), identity, log)) {
+        var store = RaftGroup.openStore(directory, files, config.storage(), identity, log, false)) {
       RaftReplica.align(log, store.applied());
       var cluster = ClusterRecovery.membersAtEnd(log, store, identity.memberId());
       if (cluster.member(identity.memberId()).isEmpty()) {
@@ -91,14 +91,14 @@ public final class ForcedRecovery {
         // removal of the last other member may still wait for that member's answer.
         return bump != 0 || !cluster.equals(store.cluster());
       }
-      refuseWhileQuorumAnswers(config, identity, cluster);
+      refuseWhileQuorumAnswers(config, identity, cluster, Storage.abstains(directory));
       return true;
     }
   }
 
   /** A flag that somebody forgot to remove must not split a healthy cluster. */
   private static void refuseWhileQuorumAnswers(
-      NodeConfig config, Identity self, ClusterState cluster) {
+      NodeConfig config, Identity self, ClusterState cluster, boolean abstains) {
     var loops = new NioEventLoopGroup(1);
     try {
       var client =
@@ -114,7 +114,8 @@ public final class ForcedRecovery {
               .map(member -> votes(client, member, self, ATTEMPTS))
               .toList();
       long silent = answers.stream().filter(answer -> !answer.join()).count();
-      if (silent < answers.size() && voters.size() - silent >= Quorum.majority(voters.size())) {
+      if (silent < answers.size()
+          && voters.size() - silent - (abstains ? 1 : 0) >= Quorum.majority(voters.size())) {
         throw refusal(
             "the cluster has a quorum; start without the flag, or stop the other members first");
       }

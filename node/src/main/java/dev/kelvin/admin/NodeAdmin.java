@@ -17,6 +17,7 @@ import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.proto.care.DemoteRequest;
 import dev.kelvin.proto.care.RecoverRequest;
+import dev.kelvin.proto.care.SkipRevisionsCommand;
 import dev.kelvin.proto.standby.Demotion;
 import dev.kelvin.proto.standby.StandbyCommand;
 import dev.kelvin.store.command.CommandCodec;
@@ -137,6 +138,23 @@ public final class NodeAdmin implements AdminService.Life {
     if (refusal.isPresent()) {
       throw refused(refusal.get());
     }
+  }
+
+  @Override
+  public void skipRevisions(long clusterId) {
+    var group = group();
+    if (clusterId != node.identity().clusterId()) {
+      throw refused(ApiError.OTHER_CLUSTER);
+    }
+    var skip = SkipRevisionsCommand.newBuilder().setTimeMillis(System.currentTimeMillis()).build();
+    var refusal =
+        await(
+            OwnProposals.propose(
+                group.replica(), CommandKind.SKIP_REVISIONS, Principal.NOBODY, skip));
+    if (refusal.isPresent()) {
+      throw refused(refusal.get());
+    }
+    LOG.warnf("skipped revisions on request: the cluster goes on at %d", group.store().revision());
   }
 
   private void refuseWhileRestoring() {

@@ -5,6 +5,7 @@ import dev.kelvin.commandline.Version;
 import dev.kelvin.config.NodeConfig;
 import dev.kelvin.datadir.DataDirectory;
 import dev.kelvin.datadir.EtcdDirectory;
+import dev.kelvin.datadir.OtherHistories;
 import dev.kelvin.datadir.StartException;
 import dev.kelvin.format.Feature;
 import dev.kelvin.group.RaftGroup;
@@ -15,6 +16,7 @@ import dev.kelvin.proto.care.StatusResponse;
 import dev.kelvin.proto.care.Vitals;
 import dev.kelvin.store.HoldReport;
 import dev.kelvin.store.model.Journals;
+import dev.kelvin.store.model.Member;
 import dev.kelvin.store.model.Standbys;
 import dev.kelvin.store.snapshot.RevisionBump;
 import dev.kelvin.trace.ClientCounts;
@@ -59,6 +61,12 @@ public final class StatusReport {
     if (request.getWithVitals()) {
       vitals.get().ifPresent(status::setVitals);
     }
+    node.group()
+        .filter(_ -> status.getMembersSettled())
+        .ifPresent(
+            group ->
+                status.setContinuity(
+                    LogPositions.continuity(request.getSeenPosition(), group.store())));
     return status.build();
   }
 
@@ -129,6 +137,21 @@ public final class StatusReport {
         .setClusterFormat(Journals.clusterFormat(group.store().journal()))
         .setMigration(group.store().journal().getMigration())
         .addAllAncestors(cluster.ancestors());
+    var standing = group.replica().standing();
+    var trouble =
+        standing.text(
+            member ->
+                cluster
+                    .member(member)
+                    .map(Member::name)
+                    .filter(name -> !name.isEmpty())
+                    .orElse("%016x".formatted(member)));
+    if (!standing.answersClients()) {
+      said.setAbstention(trouble);
+    }
+    if (raft.membersSettled()) {
+      said.setLogPosition(LogPositions.of(group.store()));
+    }
     var journal = group.store().journal();
     said.setStandby(journal.getStandby())
         .setStandbyLagMillis(Standbys.lagMillis(journal, System.currentTimeMillis()))
@@ -155,6 +178,10 @@ public final class StatusReport {
       case STARTING -> State.STARTING;
       case LEARNER -> State.LEARNER;
       case VOTER -> State.VOTER;
+      case ABSTAINING ->
+          node.cluster().member(node.identity().memberId()).filter(Member::learner).isPresent()
+              ? State.LEARNER
+              : State.VOTER;
       case DAMAGED -> State.DAMAGED;
       case REMOVED -> State.REMOVED;
       case STOPPING -> State.STOPPING;
@@ -171,7 +198,8 @@ public final class StatusReport {
       said.setDiskSize(space.totalBytes())
           .setDiskFree(space.usableBytes())
           .setDataBytes(space.fileBytes())
-          .setFileSystemBytes(space.fileSystemBytes());
+          .setFileSystemBytes(space.fileSystemBytes())
+          .addAllOtherHistories(OtherHistories.describe(directory));
     } catch (IOException | StartException e) {
       // The sizes stay 0 because they are unknown. The rest of the status is still useful.
       said.clearDiskSize().clearDiskFree();

@@ -3,6 +3,7 @@ package dev.kelvin.admin;
 import dev.kelvin.admin.AdminService.Refused;
 import dev.kelvin.datadir.Identity;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.membership.NodeState;
 import dev.kelvin.proto.care.State;
 import dev.kelvin.proto.care.StatusResponse;
 import dev.kelvin.proto.care.StatusResponseOrBuilder;
@@ -61,7 +62,7 @@ final class SurvivorChecks {
     return answers;
   }
 
-  private static void refuseWhileQuorumAnswers(
+  private void refuseWhileQuorumAnswers(
       List<Member> members, Map<Member, StatusResponse> answers, Identity self) {
     var voters = members.stream().filter(m -> !m.learner()).toList();
     long answering =
@@ -69,8 +70,17 @@ final class SurvivorChecks {
             .filter(
                 m ->
                     m.id() == self.memberId()
-                        || answers.containsKey(m) && votes(answers.get(m), m, self))
+                        ? node.state() != NodeState.ABSTAINING
+                        : answers.containsKey(m) && votes(answers.get(m), m, self))
             .count();
+    if (answering < Quorum.majority(voters.size())
+        && voters.stream()
+            .allMatch(
+                m ->
+                    m.id() == self.memberId()
+                        || answers.containsKey(m) && runs(answers.get(m), m, self))) {
+      throw refusal("all voters answer, so the cluster goes on by itself: nothing to recover from");
+    }
     if (answering >= Quorum.majority(voters.size())) {
       throw refusal(
           "%d of %d voters answer, a quorum: nothing to recover from"
@@ -100,6 +110,10 @@ final class SurvivorChecks {
 
   /** Whether a voter answers as such. One that still opens its data votes soon. */
   static boolean votes(StatusResponse status, Member member, Identity self) {
+    return runs(status, member, self) && status.getAbstention().isEmpty();
+  }
+
+  private static boolean runs(StatusResponse status, Member member, Identity self) {
     return (status.getState() == State.VOTER || status.getState() == State.STARTING)
         && status.getMemberId() == member.id()
         && status.getClusterId() == self.clusterId();

@@ -64,6 +64,19 @@ public record Identity(
     return new Identity(incarnation, recovering, memberId, false, false, 0, 0, Map.of(), 0);
   }
 
+  public Identity withSeeds(Map<Long, String> peerUrls) {
+    return new Identity(
+        incarnation,
+        clusterId,
+        memberId,
+        promote,
+        removed,
+        recovering,
+        bump,
+        peerUrls,
+        initialVoters);
+  }
+
   public Identity withInitialVoters(int voters) {
     return new Identity(
         incarnation, clusterId, memberId, promote, removed, recovering, bump, seeds, voters);

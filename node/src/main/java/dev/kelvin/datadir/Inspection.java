@@ -1,5 +1,6 @@
 package dev.kelvin.datadir;
 
+import dev.kelvin.amnesia.WitnessFile;
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.log.LogConfig;
 import dev.kelvin.log.ReadOnlyDisk;
@@ -132,7 +133,9 @@ public final class Inspection {
       var log =
           DataCheck.open(
               directory.raft(),
-              () -> DurableLog.open(new ReadOnlyDisk(directory.raft()), LogConfig.DEFAULT));
+              () ->
+                  DurableLog.open(
+                      new ReadOnlyDisk(directory.raft()), LogConfig.DEFAULT, this::acceptsLostEnd));
       var hs = log.hardState();
       line("segments", "%d, %s".formatted(log.segments(), mib(log.sizeOnDisk())));
       line(
@@ -203,7 +206,9 @@ public final class Inspection {
 
   private void together(Identity identity, DurableLog log, Optional<StoreInspection> store) {
     var applied = store.map(StoreInspection::applied).orElse(Position.START);
-    var mismatch = RaftReplica.mismatch(log, applied, awaitsLog());
+    var mismatch =
+        RaftReplica.mismatch(log, applied, awaitsLog())
+            .filter(_ -> RaftReplica.mismatch(log, applied, true).isPresent() || !acceptsLostEnd());
     if (mismatch.isPresent()) {
       note("refused", mismatch.get());
       foretell("");
@@ -226,6 +231,17 @@ public final class Inspection {
             ? "complete the recovery as cluster %016x".formatted(identity.recovering())
             : "restart as member %016x of cluster %016x, %s"
                 .formatted(identity.memberId(), identity.clusterId(), entries));
+  }
+
+  private boolean acceptsLostEnd() {
+    try (var witnessFile = WitnessFile.open(new ReadOnlyDisk(directory.raft()))) {
+      if (witnessFile.knowsOthers()) {
+        line(
+            "damage",
+            "the log has lost its end; the member abstains until a leader has given it back");
+      }
+      return witnessFile.knowsOthers();
+    }
   }
 
   private boolean awaitsLog() {

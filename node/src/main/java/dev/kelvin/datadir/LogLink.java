@@ -100,6 +100,28 @@ final class LogLink {
     linkTo(folder);
   }
 
+  /**
+   * Gives the folder of a log that was set aside another name, because the next log of the same
+   * incarnation needs its name. Does nothing for a log without a link. It can be repeated.
+   */
+  static void rename(Path link, long incarnation) throws IOException {
+    var folder = folder(link).orElse(null);
+    if (folder == null) {
+      return;
+    }
+    var usual = folder.resolveSibling(FOLDER + "%016x".formatted(incarnation));
+    if (folder.equals(usual)) {
+      folder =
+          usual.resolveSibling("%s-set-aside-%016x".formatted(usual.getFileName(), Ids.random()));
+      new LogLink(link, Optional.empty()).linkTo(folder);
+      DataDirectory.sync(link.resolveSibling("."));
+    }
+    if (Files.notExists(folder)) {
+      Files.move(usual, folder, StandardCopyOption.ATOMIC_MOVE);
+      DataDirectory.sync(folder.resolveSibling("."));
+    }
+  }
+
   /** etcd's usual place is no other disk, and people delete it after an import. */
   private boolean isWanted() throws IOException {
     if (walDirectory.isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.kelvin.datadir;
 
+import dev.kelvin.amnesia.WitnessFile;
 import dev.kelvin.auth.AuthState;
 import dev.kelvin.auth.RootPassword;
 import dev.kelvin.config.StorageSettings;
@@ -8,6 +9,7 @@ import dev.kelvin.log.Disk;
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.log.FileDisk;
 import dev.kelvin.log.LogConfig;
+import dev.kelvin.log.ReadOnlyDisk;
 import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntryKind;
@@ -180,6 +182,19 @@ public final class Storage {
         storeConfig(settings),
         revisions,
         System.currentTimeMillis());
+  }
+
+  /** Whether the member in a directory abstained when it last ran. */
+  public static boolean abstains(DataDirectory directory) {
+    try (var witnessFile = WitnessFile.open(new ReadOnlyDisk(directory.raft()))) {
+      return witnessFile.record().hasAbstention();
+    }
+  }
+
+  /** Also opens a log that has lost its end, if other members can give that back. */
+  public static DurableLog openLog(Disk disk, StorageSettings settings, WitnessFile witnessFile) {
+    return DurableLog.open(
+        disk, logConfig(settings), () -> witnessFile.acceptsLostEnd(Ids.random()));
   }
 
   public static DurableLog openLog(Disk disk, StorageSettings settings) {

@@ -2,6 +2,7 @@ package dev.kelvin.group;
 
 import dev.kelvin.meter.Histogram;
 import dev.kelvin.raft.Entry;
+import dev.kelvin.store.model.AppliedTerms;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.Position;
 import dev.kelvin.store.model.StateMachine;
@@ -158,6 +159,11 @@ final class MeteredStateMachine implements StateMachine {
   @Override
   public Position applied() {
     return stateMachine.applied();
+  }
+
+  @Override
+  public AppliedTerms terms() {
+    return stateMachine.terms();
   }
 
   @Override

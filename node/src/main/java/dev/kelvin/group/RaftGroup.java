@@ -1,6 +1,7 @@
 package dev.kelvin.group;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.amnesia.WitnessFile;
 import dev.kelvin.compaction.Compactor;
 import dev.kelvin.config.NodeConfig;
 import dev.kelvin.config.ReplicationSettings;
@@ -72,6 +73,7 @@ public final class RaftGroup implements AutoCloseable {
   private static final long READ_ENTRIES_BYTES = MemoryPlan.PROCESS.batchBytes();
 
   private final DurableLog log;
+  private final WitnessFile witnessFile;
   private final Store store;
   private final FileStoreDirectory storeDirectory;
   private final GrpcTransport transport;
@@ -94,6 +96,7 @@ public final class RaftGroup implements AutoCloseable {
 
   private RaftGroup(
       DurableLog log,
+      WitnessFile witnessFile,
       Store store,
       FileStoreDirectory storeDirectory,
       GrpcTransport transport,
@@ -115,6 +118,7 @@ public final class RaftGroup implements AutoCloseable {
       ClusterSecret secret) {
     this.secret = secret;
     this.log = log;
+    this.witnessFile = witnessFile;
     this.store = store;
     this.storeDirectory = storeDirectory;
     this.transport = transport;
@@ -158,14 +162,24 @@ public final class RaftGroup implements AutoCloseable {
           directory.store(), storeDirectory.leftovers());
     }
     var logDisk = new MeteredDisk(new FileDisk(directory.raft()));
-    var log = DataCheck.open(directory.raft(), () -> Storage.openLog(logDisk, storage));
+    var witnessFile =
+        DataCheck.open(directory.raft(), () -> WitnessFile.open(new FileDisk(directory.raft())));
+    DurableLog opened = null;
     Store store;
     try {
-      store = openStore(directory, storeDirectory, storage, identity, log);
+      opened =
+          DataCheck.open(directory.raft(), () -> Storage.openLog(logDisk, storage, witnessFile));
+      store =
+          openStore(
+              directory, storeDirectory, storage, identity, opened, witnessFile.knowsOthers());
     } catch (RuntimeException e) {
-      log.close();
+      if (opened != null) {
+        opened.close();
+      }
+      witnessFile.close();
       throw e;
     }
+    var log = opened;
     var self = new PeerIdentity(identity.clusterId(), identity.memberId(), identity.incarnation());
     var channels = new PeerChannels(config.peerTls());
     var transport =
@@ -219,10 +233,12 @@ public final class RaftGroup implements AutoCloseable {
                     replicaConfig,
                     raftConfig,
                     log,
+                    witnessFile,
                     applying,
                     transport,
                     CommandCodec.standard(),
                     events,
+                    System::currentTimeMillis,
                     RandomGenerator.of("L64X128MixRandom")));
     store.anticipateUsers(log);
     store.listenForSecret(secret::accept);
@@ -332,6 +348,7 @@ public final class RaftGroup implements AutoCloseable {
     var compactor = new Compactor(config.autoCompaction(), replica, store, leaderTasks, clock);
     return new RaftGroup(
         log,
+        witnessFile,
         store,
         storeDirectory,
         transport,
@@ -353,13 +370,18 @@ public final class RaftGroup implements AutoCloseable {
         secret);
   }
 
-  /** Opens the store, and checks that it fits the member and its log. */
+  /**
+   * Opens the store, and checks that it fits the member and its log.
+   *
+   * @param mayBeAhead whether the log may have lost entries that the store has applied
+   */
   public static Store openStore(
       DataDirectory directory,
       FileStoreDirectory files,
       StorageSettings storage,
       Identity identity,
-      DurableLog log) {
+      DurableLog log,
+      boolean mayBeAhead) {
     if (log.firstIndex() > 1) {
       // RocksDB takes some damage to its list of files for the end of that list, and deletes the
       // other files when it opens. That may happen only if the log has what was in them.
@@ -373,7 +395,7 @@ public final class RaftGroup implements AutoCloseable {
     var store = DataCheck.open(directory.store(), () -> Storage.openStore(files, storage));
     try {
       DataCheck.cluster(directory.store(), store.cluster().id(), identity);
-      RaftReplica.mismatch(log, store.applied(), store.awaitsLog())
+      RaftReplica.mismatch(log, store.applied(), mayBeAhead || store.awaitsLog())
           .ifPresent(
               why -> {
                 throw StartException.damage("cannot open %s: %s".formatted(directory.path(), why));
@@ -514,5 +536,8 @@ public final class RaftGroup implements AutoCloseable {
     }
     store.close();
     log.close();
+    try (witnessFile) {
+      replica.saveWitness();
+    }
   }
 }

@@ -1,6 +1,5 @@
 package dev.kelvin.lease;
 
-import dev.kelvin.peer.MessageCodec;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.PeerMessage.LeaseRequest;
 import dev.kelvin.peer.PeerMessage.LeaseResponse;
@@ -85,10 +84,6 @@ public final class LeaseLink implements LeaseForwarder.Others {
 
   @Override
   public void ask(long leader, List<LeaseQuery> asked, Lessor.Answer answer) {
-    if (transport.links().format() < MessageCodec.LEASE_VERSION) {
-      calls.ask(leader, asked, answer);
-      return;
-    }
     var leases = new long[asked.size()];
     var renewals = new BitSet();
     for (int i = 0; i < leases.length; i++) {

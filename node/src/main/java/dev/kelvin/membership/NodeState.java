@@ -8,6 +8,8 @@ public enum NodeState {
   STARTING,
   LEARNER,
   VOTER,
+  /** The member's data has gone back in time, or another member has another history. */
+  ABSTAINING,
   /**
    * The node is not a member any more. It may keep its replica until the other members know this.
    */

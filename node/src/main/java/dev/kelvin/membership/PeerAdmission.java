@@ -1,7 +1,6 @@
 package dev.kelvin.membership;
 
 import dev.kelvin.datadir.Identity;
-import dev.kelvin.format.Feature;
 import dev.kelvin.peer.PeerGate;
 import dev.kelvin.peer.PeerIdentity;
 import dev.kelvin.store.model.ClusterState;
@@ -53,17 +52,6 @@ public final class PeerAdmission implements PeerGate {
                 refusal(
                     "member %016x is another data directory's identity"
                         .formatted(remote.member())));
-  }
-
-  /** While a new member replays the log, its list can be as old as the cluster. */
-  @Override
-  public boolean wasTooOld(long member) {
-    var known = cluster.get();
-    return known.member(self.get().memberId()).isPresent()
-        && known
-            .member(member)
-            .filter(m -> m.incarnation() != 0 && m.format() < Feature.OLDEST_COMMAND_VERSION)
-            .isPresent();
   }
 
   @Override

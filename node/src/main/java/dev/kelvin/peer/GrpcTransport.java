@@ -311,7 +311,6 @@ public final class GrpcTransport implements Transport, AutoCloseable {
         .setTo(to)
         .setIncarnation(self.incarnation())
         .setPeerUrl(ownUrl.get())
-        .setReadsAnswers(true)
         .setMinFormat(MessageCodec.MIN_VERSION)
         .setMaxFormat(MessageCodec.MAX_VERSION)
         .build();

@@ -1,6 +1,7 @@
 package dev.kelvin.peer;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.kelvin.peer.PeerMessage.Consensus;
 import dev.kelvin.peer.PeerMessage.ExposureRequest;
@@ -10,6 +11,7 @@ import dev.kelvin.peer.PeerMessage.ForwardRefused;
 import dev.kelvin.peer.PeerMessage.LeaseRequest;
 import dev.kelvin.peer.PeerMessage.LeaseResponse;
 import dev.kelvin.peer.PeerMessage.Reason;
+import dev.kelvin.proto.amnesia.SessionReport;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntryKind;
 import dev.kelvin.raft.Membership;
@@ -39,15 +41,15 @@ import java.util.List;
  */
 public final class MessageCodec {
   /** The formats that this build reads and writes. Two nodes use the newest one that both know. */
-  public static final int MIN_VERSION = 3;
+  public static final int MIN_VERSION = 5;
 
-  public static final int MAX_VERSION = 5;
+  public static final int MAX_VERSION = 6;
 
-  /** The first format that has {@link ExposureRequest}. */
-  private static final int EXPOSURE_VERSION = 4;
+  /** 0.6.0 offers snapshots in this format, which has the same message for that. */
+  private static final int SNAPSHOT_VERSION = 3;
 
-  /** The first format that has {@link LeaseRequest} and {@link PeerMessage.Report}. */
-  public static final int LEASE_VERSION = 5;
+  /** The first format that has {@link PeerMessage.Session}, and stamps after messages of Raft. */
+  private static final int SESSION_VERSION = 6;
 
   private static final int VOTE_REQUEST = 1;
   private static final int VOTE_RESPONSE = 2;
@@ -67,11 +69,12 @@ public final class MessageCodec {
   private static final int LEASE_REQUEST = 20;
   private static final int LEASE_RESPONSE = 21;
   private static final int REPORT = 22;
+  private static final int SESSION = 23;
 
   /** An upper bound for the bytes of a message without its lists. */
-  private static final int SMALL = 64;
+  private static final int SMALL = 72;
 
-  private static final int APPEND_HEADER = 1 + 6 * 8 + 4;
+  private static final int APPEND_HEADER = 1 + 7 * 8 + 4;
   private static final int FORWARD_HEADER = 1 + 3 * 8 + 1 + 4;
 
   /** The bytes of an entry in a message without its data. */
@@ -79,25 +82,20 @@ public final class MessageCodec {
 
   private MessageCodec() {}
 
-  /** The oldest format to accept from a member. 0.4.0 has the same formats as 0.5.0. */
-  static int minVersion(PeerGate gate, long member) {
-    return gate.wasTooOld(member) ? EXPOSURE_VERSION : MIN_VERSION;
-  }
-
   /**
    * Returns an upper bound for the bytes that the message takes in a frame. The result is exact for
    * messages that carry entries or commands.
    */
   public static int size(PeerMessage message) {
     return switch (message) {
-      case Consensus(AppendRequest append) -> {
+      case Consensus(AppendRequest append, _) -> {
         int size = APPEND_HEADER;
         for (var entry : append.entries()) {
           size += ENTRY_HEADER + entry.data().length;
         }
         yield size;
       }
-      case Consensus(InstallSnapshot install) -> {
+      case Consensus(InstallSnapshot install, _) -> {
         var members = install.snapshot().membership();
         yield SMALL + 8 * (members.voters().size() + members.learners().size());
       }
@@ -112,6 +110,7 @@ public final class MessageCodec {
       case ForwardRefused refused -> SMALL + 8 * refused.requests().length;
       case LeaseRequest request -> SMALL + 9 * request.leases().length;
       case PeerMessage.Report report -> SMALL + report.report().size();
+      case PeerMessage.Session session -> SMALL + session.report().getSerializedSize();
       case LeaseResponse response -> SMALL + 16 * response.seconds().length;
     };
   }
@@ -130,19 +129,14 @@ public final class MessageCodec {
     var out = new ByteWriter(size);
     out.u8(version);
     for (var message : messages) {
-      if (version >= firstVersionWith(message)) {
+      if (version >= SESSION_VERSION || !(message instanceof PeerMessage.Session)) {
         encode(message, out);
+      }
+      if (version >= SESSION_VERSION && message instanceof Consensus(_, long stamp)) {
+        out.i64(stamp);
       }
     }
     return out.toByteString();
-  }
-
-  private static int firstVersionWith(PeerMessage message) {
-    return switch (message) {
-      case ExposureRequest _, ExposureResponse _ -> EXPOSURE_VERSION;
-      case PeerMessage.OfLeases _, PeerMessage.Report _ -> LEASE_VERSION;
-      default -> MIN_VERSION;
-    };
   }
 
   /**
@@ -151,21 +145,20 @@ public final class MessageCodec {
   public static List<PeerMessage> decode(ByteString frame) {
     var in = new ByteReader(frame);
     int version = in.u8();
-    // 0.5.0 offers snapshots in format 1, which has the same message for that.
-    if (version < 1 || version > MAX_VERSION) {
+    if (version < SNAPSHOT_VERSION || version > MAX_VERSION) {
       throw new MalformedMessageException(
           "peer message format " + version + ", this build reads up to " + MAX_VERSION);
     }
     var messages = new ArrayList<PeerMessage>();
     while (!in.atEnd()) {
-      messages.add(decode(in));
+      messages.add(decode(in, version));
     }
     return messages;
   }
 
   private static void encode(PeerMessage message, ByteWriter out) {
     switch (message) {
-      case Consensus(var consensus) -> encode(consensus, out);
+      case Consensus(var consensus, _) -> encode(consensus, out);
       case Forward m -> {
         head(out, FORWARD, m.from(), m.to()).i64(m.term()).bool(m.membership());
         longs(m.requests(), out);
@@ -187,6 +180,8 @@ public final class MessageCodec {
       }
       case PeerMessage.Report m ->
           head(out, REPORT, m.from(), m.to()).bytes(m.report().toByteArray());
+      case PeerMessage.Session m ->
+          head(out, SESSION, m.from(), m.to()).bytes(m.report().toByteArray());
       case LeaseResponse m -> {
         longs(m.seconds(), head(out, LEASE_RESPONSE, m.from(), m.to()).i64(m.context()));
         longs(m.grantedSeconds(), out);
@@ -252,7 +247,7 @@ public final class MessageCodec {
     longs(values.stream().mapToLong(Long::longValue).toArray(), out);
   }
 
-  private static PeerMessage decode(ByteReader in) {
+  private static PeerMessage decode(ByteReader in, int version) {
     int type = in.u8();
     long from = in.i64();
     long to = in.i64();
@@ -268,6 +263,9 @@ public final class MessageCodec {
     if (type == REPORT) {
       return new PeerMessage.Report(from, to, UnsafeByteOperations.unsafeWrap(in.bytes()));
     }
+    if (type == SESSION) {
+      return new PeerMessage.Session(from, to, sessionReport(in));
+    }
     if (type == LEASE_RESPONSE) {
       return new LeaseResponse(from, to, in.i64(), longs(in), longs(in));
     }
@@ -278,7 +276,16 @@ public final class MessageCodec {
     if (type == FORWARD) {
       return forward(in, from, to, term);
     }
-    return new Consensus(consensus(in, type, from, to, term));
+    var message = consensus(in, type, from, to, term);
+    return new Consensus(message, version >= SESSION_VERSION ? in.i64() : Consensus.UNSTAMPED);
+  }
+
+  private static SessionReport sessionReport(ByteReader in) {
+    try {
+      return SessionReport.parseFrom(in.bytes());
+    } catch (InvalidProtocolBufferException e) {
+      throw new MalformedMessageException(e.getMessage());
+    }
   }
 
   private static Forward forward(ByteReader in, long from, long to, long term) {

@@ -15,9 +15,6 @@ public interface PeerGate {
    */
   Optional<Status> refuse(PeerIdentity remote, long to);
 
-  /** Whether the cluster last heard of a member when it ran a release before the last one. */
-  boolean wasTooOld(long member);
-
   /** The incarnation of this node's own data directory. */
   long incarnation();
 }

@@ -219,11 +219,8 @@ final class PeerLink {
         },
         new Metadata());
     attempt.request(1);
-    var present =
-        hello.toBuilder()
-            .setMinFormat(MessageCodec.minVersion(delivery.gate(), hello.getTo()))
-            .build();
-    attempt.sendMessage(Outgoing.newBuilder().setHello(delivery.proofs().sign(present)).build());
+
+    attempt.sendMessage(Outgoing.newBuilder().setHello(delivery.proofs().sign(hello)).build());
   }
 
   private void welcome(ClientCall<Outgoing, Welcome> stream, Welcome message) {

@@ -1,6 +1,7 @@
 package dev.kelvin.peer;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.proto.amnesia.SessionReport;
 import java.util.BitSet;
 import java.util.List;
 
@@ -10,8 +11,19 @@ public sealed interface PeerMessage {
 
   long to();
 
-  /** A message of the Raft core. */
-  record Consensus(dev.kelvin.raft.Message message) implements PeerMessage {
+  /**
+   * A message of the Raft core.
+   *
+   * @param stamp of the session between sender and receiver
+   */
+  record Consensus(dev.kelvin.raft.Message message, long stamp) implements PeerMessage {
+    /** The stamp of a message in a frame format without sessions. */
+    public static final long UNSTAMPED = 0;
+
+    public Consensus(dev.kelvin.raft.Message message) {
+      this(message, UNSTAMPED);
+    }
+
     @Override
     public long from() {
       return message.from();
@@ -73,6 +85,9 @@ public sealed interface PeerMessage {
   /** Has the times in the order of the request, or none if the sender cannot tell. */
   record LeaseResponse(long from, long to, long context, long[] seconds, long[] grantedSeconds)
       implements OfLeases {}
+
+  /** Opens or keeps the session between two members. */
+  record Session(long from, long to, SessionReport report) implements PeerMessage {}
 
   /** Has an encoded {@code MemberReport}. */
   record Report(long from, long to, ByteString report) implements PeerMessage {}

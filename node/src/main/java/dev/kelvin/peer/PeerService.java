@@ -79,7 +79,7 @@ public abstract class PeerService extends PeerGrpc.PeerImplBase {
         delivery.gate().refuse(remote, hello.getTo()).or(() -> delivery.proofs().refuse(hello));
     if (reason.isPresent()) {
       refusal = reason.get();
-    } else if (format < MessageCodec.minVersion(delivery.gate(), hello.getFrom())) {
+    } else if (format < MessageCodec.MIN_VERSION) {
       refusal = Status.FAILED_PRECONDITION.withDescription(ApiError.RELEASE_TOO_OLD.text());
       if (tooOld.add(hello.getFrom())) {
         LOG.warnf("member %016x is refused: %s", hello.getFrom(), refusal.getDescription());

@@ -76,7 +76,7 @@ final class SnapshotInbox {
   private static InstallSnapshot install(SnapshotHead head, HelloResult greeting) {
     var messages = MessageCodec.decode(head.getMessage());
     if (messages.size() == 1
-        && messages.getFirst() instanceof Consensus(InstallSnapshot install)
+        && messages.getFirst() instanceof Consensus(InstallSnapshot install, _)
         && install.from() == greeting.remote().member()
         && install.to() == greeting.to()) {
       return install;

@@ -1,7 +1,9 @@
 package dev.kelvin.replica;
 
+import dev.kelvin.amnesia.WitnessFile;
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.peer.Transport;
+import dev.kelvin.proto.amnesia.WitnessRecord;
 import dev.kelvin.raft.Message.InstallSnapshot;
 import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.store.model.NoSpaceException;
@@ -14,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -22,7 +25,7 @@ import org.jctools.queues.SpscUnboundedArrayQueue;
 /**
  * Does the slow work of a replica, so that the other loops do not wait for it: snapshots for
  * members that have fallen behind, flushes that allow the log to be truncated, new log segments,
- * and the state machine's housekeeping.
+ * the witness record, and the state machine's housekeeping.
  */
 final class BackgroundLoop {
   /** What a node with little disk space keeps of its log: the newest segment, and a whole one. */
@@ -34,6 +37,8 @@ final class BackgroundLoop {
 
   private final ReplicaConfig config;
   private final DurableLog log;
+  private final WitnessFile witnessFile;
+  private final AtomicReference<WitnessRecord> unsavedRecord = new AtomicReference<>();
   private final StateMachine stateMachine;
   private final Transport transport;
   private final Mailbox mailbox;
@@ -84,6 +89,7 @@ final class BackgroundLoop {
   BackgroundLoop(
       ReplicaConfig config,
       DurableLog log,
+      WitnessFile witnessFile,
       StateMachine stateMachine,
       Transport transport,
       Mailbox mailbox,
@@ -93,6 +99,7 @@ final class BackgroundLoop {
       SpaceWait snapshotSpace) {
     this.config = config;
     this.log = log;
+    this.witnessFile = witnessFile;
     this.stateMachine = stateMachine;
     this.transport = transport;
     this.mailbox = mailbox;
@@ -104,6 +111,12 @@ final class BackgroundLoop {
 
   void sendSnapshot(long to, long term) {
     sends.add(new Send(to, term));
+    wakeup.wake();
+  }
+
+  /** Saves one record at a time. */
+  void save(WitnessRecord record) {
+    unsavedRecord.set(record);
     wakeup.wake();
   }
 
@@ -144,6 +157,7 @@ final class BackgroundLoop {
 
   boolean hasWork() {
     return !sends.isEmpty()
+        || unsavedRecord.get() != null
         || (!snapshotSpace.on() && nextReceiver().isPresent())
         || (!space.on()
             && (logGrown.get()
@@ -164,6 +178,11 @@ final class BackgroundLoop {
   boolean step() {
     for (var send = sends.poll(); send != null; send = sends.poll()) {
       wanted.put(send.to, send.term);
+    }
+    var record = unsavedRecord.getAndSet(null);
+    if (record != null) {
+      mailbox.put(new LoopMessage.WitnessSaved(witnessFile.save(record)));
+      return true;
     }
     return attempt(this::sendNext, snapshotSpace) || attempt(this::tidy, space);
   }

@@ -2,9 +2,8 @@ package dev.kelvin.replica;
 
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.log.LogFullException;
-import dev.kelvin.peer.PeerMessage;
-import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.Effects.Persist;
+import dev.kelvin.raft.HardState;
 import dev.kelvin.raft.Message;
 import dev.kelvin.raft.SnapshotMeta;
 import java.util.ArrayList;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jctools.queues.MpscUnboundedArrayQueue;
 
 /**
@@ -33,7 +33,8 @@ final class LogLoop {
 
   private final long member;
   private final DurableLog log;
-  private final Transport transport;
+  private final Consumer<Message> peers;
+  private final Consumer<HardState> synced;
   private final Mailbox mailbox;
   private final MpscUnboundedArrayQueue<Task> tasks = new MpscUnboundedArrayQueue<>(256);
   private final AtomicInteger writes = new AtomicInteger();
@@ -49,13 +50,15 @@ final class LogLoop {
   final Wakeup wakeup = new Wakeup();
 
   /**
+   * @param synced gets the hard state after each sync
    * @param grown called after each write, so that the size of the log can be checked
    * @param follows called when the log begins after a snapshot that the state machine has installed
    */
   LogLoop(
       long member,
       DurableLog log,
-      Transport transport,
+      Consumer<Message> peers,
+      Consumer<HardState> synced,
       Mailbox mailbox,
       Runnable grown,
       Runnable follows,
@@ -63,7 +66,8 @@ final class LogLoop {
       SpaceWait space) {
     this.member = member;
     this.log = log;
-    this.transport = transport;
+    this.peers = peers;
+    this.synced = synced;
     this.mailbox = mailbox;
     this.grown = grown;
     this.follows = follows;
@@ -207,6 +211,7 @@ final class LogLoop {
   private void finish(boolean appended, long lastTerm, long lastIndex, int taken) {
     if (appended) {
       log.sync();
+      synced.accept(log.hardState());
       progress.lazySet(progress.get() + 1);
       syncs.lazySet(syncs.get() + 1);
     }
@@ -220,7 +225,7 @@ final class LogLoop {
       if (message.to() == member) {
         mailbox.put(new LoopMessage.ToSelf(message));
       } else {
-        transport.send(new PeerMessage.Consensus(message));
+        peers.accept(message);
       }
     }
     after.clear();

@@ -44,6 +44,8 @@ sealed interface LoopMessage {
 
   record LogReset(SnapshotMeta snapshot) implements LoopMessage {}
 
+  record WitnessSaved(boolean success) implements LoopMessage {}
+
   record Transfer(long to) implements LoopMessage {}
 
   record Stop() implements LoopMessage {}

@@ -1,5 +1,6 @@
 package dev.kelvin.replica;
 
+import dev.kelvin.amnesia.AmnesiaGuard;
 import dev.kelvin.peer.LinkState;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.PeerMessage.Consensus;
@@ -43,6 +44,7 @@ final class RaftLoop {
   volatile boolean shortcutsAllowed = true;
 
   private final Raft raft;
+  private final AmnesiaGuard guard;
   private final Mailbox mailbox;
   private final Proposer proposer;
   private final ForwardedProposals forwards;
@@ -104,6 +106,7 @@ final class RaftLoop {
 
   RaftLoop(
       Raft raft,
+      AmnesiaGuard guard,
       Mailbox mailbox,
       Proposer proposer,
       ForwardedProposals forwards,
@@ -124,6 +127,7 @@ final class RaftLoop {
     this.meter = meter;
     this.heartbeatTicks = heartbeatTicks;
     this.raft = raft;
+    this.guard = guard;
     this.mailbox = mailbox;
     this.proposer = proposer;
     this.forwards = forwards;
@@ -253,6 +257,7 @@ final class RaftLoop {
       }
       reads.add(read);
     }
+    guard.step(now, applied).ifPresent(background::save);
     boolean taking =
         !gated() && !hold.keeps(raft.isLeader() && !pipeline.distant() ? waitingProposals() : 0);
     if (taking) {
@@ -389,6 +394,7 @@ final class RaftLoop {
         reads.removals(cluster.removed().size());
       }
       case LoopMessage.Unreachable(long member) -> {
+        guard.unreachable(member);
         raft.peerUnreachable(member);
         if (member == raft.leader()) {
           raft.leaderConnectionLost(member);
@@ -409,9 +415,10 @@ final class RaftLoop {
       case LoopMessage.StoreInstalled(var snapshot, boolean success) ->
           storeInstalled(snapshot, success);
       case LoopMessage.LogReset(var snapshot) -> {
-        raft.snapshotInstalled(snapshot);
+        raft.snapshotInstalled(snapshot, stateMachine.terms().history());
         applied(snapshot.index(), snapshot.term());
       }
+      case LoopMessage.WitnessSaved(boolean success) -> guard.saved(success);
       case LoopMessage.Transfer(long to) -> raft.transferLeadership(to);
       case LoopMessage.Stop() -> {
         stopped = true;
@@ -459,7 +466,7 @@ final class RaftLoop {
   }
 
   private void snapshotArrived(LoopMessage.SnapshotArrived snapshot) {
-    if (raft.installPending()) {
+    if (raft.installPending() || !guard.admits(snapshot.message())) {
       // Only one snapshot is handled at a time, until the log begins after it. The leader sends
       // another one if this member still needs it.
       discard(snapshot);
@@ -490,7 +497,12 @@ final class RaftLoop {
 
   private void peer(PeerMessage message) {
     switch (message) {
-      case Consensus(var consensus) -> raft.step(consensus);
+      case Consensus consensus -> {
+        if (guard.admits(consensus)) {
+          raft.step(consensus.message());
+        }
+      }
+      case PeerMessage.Session report -> guard.receive(report);
       case Forward forward -> forwards.add(forward);
       case PeerMessage.Report report -> reportListener.accept(report);
       case PeerMessage.OfLeases ofLeases -> leaseListener.accept(ofLeases);
@@ -503,7 +515,7 @@ final class RaftLoop {
 
   private void carryOut(Effects effects) {
     for (var message : effects.messages()) {
-      transport.send(new Consensus(message));
+      transport.send(guard.stamp(message));
     }
     if (effects.install() != null) {
       install(effects.install());

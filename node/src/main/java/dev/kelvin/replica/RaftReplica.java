@@ -1,5 +1,8 @@
 package dev.kelvin.replica;
 
+import dev.kelvin.amnesia.AmnesiaGuard;
+import dev.kelvin.amnesia.Standing;
+import dev.kelvin.amnesia.WitnessFile;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.peer.PeerMessage;
@@ -19,13 +22,15 @@ import dev.kelvin.store.model.Position;
 import dev.kelvin.store.model.StateMachine;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
  * Connects the parts of a replica: Raft core, log, state machine, transport, and the loops between
- * them. This class starts no thread and reads no clock. In production {@link ReplicaThreads} runs
- * the loops, in tests the simulator's scheduler does.
+ * them. This class starts no thread and has no clock of its own. In production {@link
+ * ReplicaThreads} runs the loops, in tests the simulator's scheduler does.
  */
 public final class RaftReplica implements Replica, Transport.Receiver {
   private final Transport transport;
@@ -36,6 +41,8 @@ public final class RaftReplica implements Replica, Transport.Receiver {
   private final ProposalMemory memory;
   private final Reads reads;
   private final ReplicaMeter meter;
+  private final WitnessFile witnessFile;
+  private final AmnesiaGuard guard;
   private final RaftLoop raftLoop;
   private final LogLoop logLoop;
   private final ApplyLoop applyLoop;
@@ -50,21 +57,27 @@ public final class RaftReplica implements Replica, Transport.Receiver {
   /**
    * @param log the open log. If a crash interrupted the installation of a snapshot, the log is
    *     reset to the position of the state machine.
+   * @param clockMillis the time since 1970, for skips of revisions
    * @throws IllegalStateException if the log and the state machine do not belong together
    */
   public RaftReplica(
       ReplicaConfig config,
       RaftConfig raftConfig,
       DurableLog log,
+      WitnessFile witnessFile,
       StateMachine stateMachine,
       Transport transport,
       CommandCodec codec,
       ReplicaEvents events,
+      LongSupplier clockMillis,
       RandomGenerator random) {
     this.config = config;
     this.codec = codec;
     this.stateMachine = stateMachine;
-    refuse(mismatch(log, stateMachine.applied(), stateMachine.awaitsLog()));
+    this.witnessFile = witnessFile;
+    refuse(mismatch(log, stateMachine.applied(), true));
+    var lostEnd = mismatch(log, stateMachine.applied(), stateMachine.awaitsLog());
+    refuse(lostEnd.filter(_ -> !witnessFile.acceptsLostEnd(random.nextLong())));
     align(log, stateMachine.applied());
     stateMachine.logFollows();
     var raft =
@@ -74,8 +87,21 @@ public final class RaftReplica implements Replica, Transport.Receiver {
             log.hardState(),
             stateMachine.cluster().membership(),
             stateMachine.applied().index(),
+            stateMachine.terms().history(),
             random,
             events);
+    var synced = new AtomicReference<>(log.hardState());
+    guard =
+        new AmnesiaGuard(
+            raftConfig,
+            raft,
+            stateMachine,
+            transport,
+            witnessFile.record(),
+            synced::get,
+            clockMillis,
+            events,
+            random);
     mailbox = new Mailbox(config.maxRequests(), config.maxReads());
     memory = new ProposalMemory(config.memory());
     requests = new PendingProposals(config.maxRequests(), memory.own, config.incarnation());
@@ -87,6 +113,7 @@ public final class RaftReplica implements Replica, Transport.Receiver {
         new BackgroundLoop(
             config,
             log,
+            witnessFile,
             stateMachine,
             transport,
             mailbox,
@@ -98,7 +125,8 @@ public final class RaftReplica implements Replica, Transport.Receiver {
         new LogLoop(
             config.member(),
             log,
-            transport,
+            message -> transport.send(guard.stamp(message)),
+            synced::set,
             mailbox,
             background::logGrown,
             stateMachine::logFollows,
@@ -117,6 +145,7 @@ public final class RaftReplica implements Replica, Transport.Receiver {
     raftLoop =
         new RaftLoop(
             raft,
+            guard,
             mailbox,
             proposer,
             new ForwardedProposals(raft, memory.forwarded, transport, admission),
@@ -341,6 +370,15 @@ public final class RaftReplica implements Replica, Transport.Receiver {
   /** As {@link #listenForLeases}, for what members report about their clients. */
   public void listenForReports(Consumer<PeerMessage.Report> listener) {
     raftLoop.reportListener = listener;
+  }
+
+  public Standing standing() {
+    return guard.standing();
+  }
+
+  /** Saves what this member has last seen of the others, when the loops have stopped. */
+  public void saveWitness() {
+    witnessFile.save(guard.lastRecord());
   }
 
   /** Counters of this replica since it was created. */

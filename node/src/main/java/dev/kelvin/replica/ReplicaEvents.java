@@ -1,5 +1,6 @@
 package dev.kelvin.replica;
 
+import dev.kelvin.amnesia.AmnesiaEvents;
 import dev.kelvin.raft.RaftListener;
 import dev.kelvin.raft.SnapshotMeta;
 import dev.kelvin.store.model.ClusterState;
@@ -8,7 +9,7 @@ import dev.kelvin.store.model.ClusterState;
  * Informs the node about events of its replica. The node logs them and reacts to membership
  * changes. All methods must return at once.
  */
-public interface ReplicaEvents extends RaftListener {
+public interface ReplicaEvents extends RaftListener, AmnesiaEvents {
   /**
    * Proposals of this node start to wait, because there is no leader or the leader accepts none
    * now.

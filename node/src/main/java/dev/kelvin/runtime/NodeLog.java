@@ -1,5 +1,6 @@
 package dev.kelvin.runtime;
 
+import dev.kelvin.amnesia.Standing;
 import dev.kelvin.datadir.DataCheck;
 import dev.kelvin.datadir.DivergenceException;
 import dev.kelvin.log.CorruptLogException;
@@ -17,6 +18,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -35,6 +37,7 @@ final class NodeLog {
   private final Supplier<ClusterState> cluster;
   private final LongSupplier memberId;
   private final Consumer<ClusterState> changed;
+  private final LongConsumer outvoted;
 
   /** The last reason logged for each member, so that retries do not log it again. */
   private final Map<Long, String> lastWords = new HashMap<>();
@@ -46,12 +49,15 @@ final class NodeLog {
 
   /**
    * @param changed also called with the new members after each change
+   * @param outvoted called with the last shared revision when another history has won
    */
   NodeLog(
       String self,
       Supplier<ClusterState> cluster,
       LongSupplier memberId,
-      Consumer<ClusterState> changed) {
+      Consumer<ClusterState> changed,
+      LongConsumer outvoted) {
+    this.outvoted = outvoted;
     this.self = self;
     this.cluster = cluster;
     this.memberId = memberId;
@@ -159,6 +165,29 @@ final class NodeLog {
               "%s needs a snapshot: the log does not have entry %d any more",
               name(follower), nextIndex);
         }
+      }
+
+      @Override
+      public void standing(Standing standing) {
+        if (standing.equals(Standing.ORDINARY)) {
+          LOG.info("this member takes part in its cluster again");
+        } else {
+          LOG.warn(standing.text(NodeLog.this::name));
+        }
+      }
+
+      @Override
+      public void skipsRevisions() {
+        LOG.warn(
+            "the cluster has gone back in time, so it skips the revisions that clients may know");
+      }
+
+      @Override
+      public void otherHistory(long winner, long sharedRevision) {
+        LOG.errorf(
+            "the cluster goes on with the history of %s, so this member sets its data aside",
+            name(winner));
+        outvoted.accept(sharedRevision);
       }
 
       @Override

@@ -18,6 +18,7 @@ import dev.kelvin.datadir.DataDirectory;
 import dev.kelvin.datadir.EtcdLockout;
 import dev.kelvin.datadir.Identity;
 import dev.kelvin.datadir.Ids;
+import dev.kelvin.datadir.OtherHistories;
 import dev.kelvin.datadir.OwnerToken;
 import dev.kelvin.datadir.StartException;
 import dev.kelvin.datadir.Storage;
@@ -142,7 +143,13 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
           }
         };
     this.restorer = new SnapshotRestorer(this, directory, config.storage());
-    this.nodeLog = new NodeLog(config.name(), this::cluster, this::memberId, this::clusterChanged);
+    this.nodeLog =
+        new NodeLog(
+            config.name(),
+            this::cluster,
+            this::memberId,
+            this::clusterChanged,
+            shared -> tasks.offer(() -> setHistoryAside(shared)));
     FirstStep.check(config, identity());
     report = new StatusReport(this, directory, config);
     survey = ClusterSurvey.ofStatus(others, this::cluster, report);
@@ -200,6 +207,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
       DamageMark.forgetChecksum(directory);
     }
     try {
+      OtherHistories.finish(directory, identity(), config.storage());
       if (identity().recovering() != 0) {
         completeRecovery();
       }
@@ -402,6 +410,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
             nodeLog.events(fatal)::fatal);
     // The group's threads need this phase as soon as they start.
     phase = new Phase.Running(identity, opened, memberTasks);
+    OtherHistories.describe(directory).forEach(LOG::warn);
     opened.start(identity);
     memberTasks.start();
   }
@@ -469,6 +478,29 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
       directory.save(next);
       stopMember(running, next);
       sayRemoved();
+    }
+  }
+
+  /** Lets this member go on empty, because its history has lost against that of the cluster. */
+  private synchronized void setHistoryAside(long sharedRevision) {
+    if (!(phase instanceof Phase.Running running)) {
+      return;
+    }
+    try {
+      var seeds = new TreeMap<Long, String>();
+      for (var member : cluster().members()) {
+        member.peerUrls().stream().findFirst().ifPresent(url -> seeds.put(member.id(), url));
+      }
+      var next = running.identity().withSeeds(seeds);
+      joinedGuarded = guardsPeers();
+      long revision = running.group().store().revision();
+      directory.save(next);
+      stopMember(running, next);
+      OtherHistories.begin(directory, next, OtherHistories.contents(sharedRevision, revision));
+      OtherHistories.finish(directory, next, config.storage());
+      run(open(next), false);
+    } catch (RuntimeException e) {
+      die(e);
     }
   }
 

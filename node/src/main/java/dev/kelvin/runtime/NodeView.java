@@ -172,8 +172,14 @@ abstract class NodeView implements Node, ManagedNode {
     var cluster = cluster();
     // A new member passes through the cluster's past, in which it was open.
     return cluster.member(memberId()).filter(self -> self.incarnation() != 0).isPresent()
+            && !isRefilled()
         ? isClosed() && MemberRegistration.allHave(cluster, Feature.PEER_PROOFS)
         : joinedGuarded && !config.guards().peerOpen();
+  }
+
+  /** Whether the member passes through its cluster's past, in which it may have been open. */
+  boolean isRefilled() {
+    return group().filter(group -> group.replica().standing().isRefilled()).isPresent();
   }
 
   AuthState users() {

@@ -47,6 +47,7 @@ final class PeerRights {
         || (!node.config.guards().peerOpen()
             && (state == NodeState.STARTING
                 || state == NodeState.DAMAGED
+                || node.isRefilled()
                 || (node.group().isEmpty() && node.rootHash().isPresent())));
   }
 

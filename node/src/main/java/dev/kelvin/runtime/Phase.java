@@ -72,6 +72,9 @@ sealed interface Phase {
       if (!tasks.gate.isOpen() && !group.removed(identity)) {
         return NodeState.STARTING;
       }
+      if (!group.replica().standing().answersClients() && !group.removed(identity)) {
+        return NodeState.ABSTAINING;
+      }
       var cluster = group.store().cluster();
       long self = identity.memberId();
       for (var known : cluster.members()) {

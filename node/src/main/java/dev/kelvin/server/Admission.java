@@ -85,6 +85,9 @@ public final class Admission {
       case STARTING -> {
         return ApiError.STARTING;
       }
+      case ABSTAINING -> {
+        return ApiError.ABSTAINING;
+      }
       case DAMAGED -> {
         return ApiError.DAMAGED;
       }

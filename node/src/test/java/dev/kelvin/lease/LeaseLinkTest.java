@@ -1,10 +1,8 @@
 package dev.kelvin.lease;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.peer.LinkState;
-import dev.kelvin.peer.MessageCodec;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.Message.InstallSnapshot;
@@ -27,7 +25,6 @@ class LeaseLinkTest implements Transport, Lessor.Answer {
   private final ArrayDeque<PeerMessage.OfLeases> wire = new ArrayDeque<>();
   private final ArrayDeque<Lessor.Answer> calls = new ArrayDeque<>();
   private final List<Object> happened = new ArrayList<>();
-  private int format = MessageCodec.MAX_VERSION;
   private long millis;
   private boolean leads = true;
   private final LeaseLink follower = link(1);
@@ -106,14 +103,6 @@ class LeaseLinkTest implements Transport, Lessor.Answer {
     assertEquals(List.of("call", succeeds ? TIMES : "unknown"), happened);
   }
 
-  @Test
-  void anEarlierReleaseGetsACallAtOnce() {
-    format = MessageCodec.LEASE_VERSION - 1;
-    follower.ask(LEADER, ASKED, this);
-    assertEquals(List.of("call"), happened);
-    assertTrue(wire.isEmpty());
-  }
-
   @Override
   public void done(List<LeaseQuery.Times> times) {
     happened.add(times);
@@ -131,7 +120,7 @@ class LeaseLinkTest implements Transport, Lessor.Answer {
 
   @Override
   public LinkState links() {
-    return new LinkState(0, format);
+    throw new UnsupportedOperationException();
   }
 
   @Override

@@ -140,11 +140,6 @@ class GrpcTransportTest {
     }
 
     @Override
-    public boolean wasTooOld(long member) {
-      return false;
-    }
-
-    @Override
     public long incarnation() {
       return -member;
     }
@@ -397,7 +392,7 @@ class GrpcTransportTest {
       var heard = first.received.poll(20, TimeUnit.MILLISECONDS);
       assertTrue(
           heard == null
-              || (heard instanceof Consensus(Heartbeat heartbeat)
+              || (heard instanceof Consensus(Heartbeat heartbeat, _)
                   && heartbeat.round() < AFTERWARDS));
     }
   }

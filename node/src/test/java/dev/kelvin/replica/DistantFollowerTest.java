@@ -30,7 +30,7 @@ class DistantFollowerTest {
     var replica =
         follower.replica(
             message -> {
-              if (message instanceof PeerMessage.Consensus(Message.ReadIndexRequest request)) {
+              if (message instanceof PeerMessage.Consensus(Message.ReadIndexRequest request, _)) {
                 requests.add(request);
               }
             });

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kelvin.amnesia.WitnessFile;
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.log.LogConfig;
 import dev.kelvin.log.SimDisk;
@@ -86,6 +87,7 @@ class FullDiskBackgroundTest implements Transport {
     return new BackgroundLoop(
         new ReplicaConfig(1, 77, 256, Plans.pool(1 << 20), 256, 100, 8 << 10, 0),
         log,
+        WitnessFile.open(new SimDisk(1)),
         stateMachine,
         this,
         new Mailbox(256, 256),

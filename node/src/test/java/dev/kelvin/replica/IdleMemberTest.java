@@ -93,7 +93,7 @@ class IdleMemberTest {
   /** The leader answers all requests for a read index at once. */
   private void answerReads(long index) {
     for (var message : sent) {
-      if (message instanceof PeerMessage.Consensus(ReadIndexRequest request)) {
+      if (message instanceof PeerMessage.Consensus(ReadIndexRequest request, _)) {
         replica.receive(
             new PeerMessage.Consensus(
                 new ReadIndexResponse(LEADER, 1, 1, request.context(), index)));

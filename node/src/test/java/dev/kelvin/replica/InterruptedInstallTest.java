@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kelvin.amnesia.WitnessFile;
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.log.FileDisk;
 import dev.kelvin.log.LogConfig;
+import dev.kelvin.log.SimDisk;
 import dev.kelvin.memory.Plans;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.Transport;
@@ -87,10 +89,12 @@ class InterruptedInstallTest implements StateMachine.Listener, ReplicaEvents, Tr
         ReplicaConfig.defaults(1, 77, 100, Plans.pool(64 << 20)),
         RaftConfig.defaults(1),
         log,
+        WitnessFile.open(new SimDisk(1)),
         store,
         this,
         CommandCodec.standard(),
         this,
+        System::currentTimeMillis,
         RandomGenerator.getDefault());
   }
 

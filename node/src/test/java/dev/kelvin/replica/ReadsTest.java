@@ -13,6 +13,7 @@ import dev.kelvin.raft.Message;
 import dev.kelvin.raft.Raft;
 import dev.kelvin.raft.RaftConfig;
 import dev.kelvin.raft.RaftListener;
+import dev.kelvin.raft.TermHistory;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,7 @@ class ReadsTest {
               log.hardState(),
               Membership.of(List.of(1L, 2L), List.of()),
               0,
+              TermHistory.EMPTY,
               RandomGenerator.getDefault(),
               new RaftListener() {});
       raft.step(new Message.Heartbeat(2, 1, 1, 0, 0));

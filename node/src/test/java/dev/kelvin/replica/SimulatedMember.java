@@ -1,5 +1,6 @@
 package dev.kelvin.replica;
 
+import dev.kelvin.amnesia.WitnessFile;
 import dev.kelvin.log.DurableLog;
 import dev.kelvin.log.LogConfig;
 import dev.kelvin.log.SimDisk;
@@ -50,10 +51,12 @@ final class SimulatedMember implements AutoCloseable {
         config,
         RaftConfig.defaults(1),
         log,
+        WitnessFile.open(disk),
         store,
         new MessageTransport(messages, links),
         CommandCodec.standard(),
         ignoredEvents(),
+        System::currentTimeMillis,
         RandomGenerator.getDefault());
   }
 

@@ -28,7 +28,7 @@ class NodeLogTest {
         }
       };
   private final ReplicaEvents events =
-      new NodeLog("n1", () -> ClusterState.EMPTY, () -> 1, _ -> {}).events(_ -> {});
+      new NodeLog("n1", () -> ClusterState.EMPTY, () -> 1, _ -> {}, _ -> {}).events(_ -> {});
 
   @BeforeEach
   void handOver() {

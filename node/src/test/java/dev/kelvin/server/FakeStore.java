@@ -140,6 +140,7 @@ public final class FakeStore implements Reader {
             TENANT,
             STANDBY,
             INSTALL,
+            SKIP_REVISIONS,
             LEASE_EXPIRE,
             LEASE_CHECKPOINT ->
             throw new IllegalArgumentException("not a request of a client");

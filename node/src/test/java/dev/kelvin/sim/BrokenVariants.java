@@ -2,6 +2,9 @@ package dev.kelvin.sim;
 
 import dev.kelvin.log.Disk;
 import dev.kelvin.log.DurableLog;
+import dev.kelvin.peer.MessageCodec;
+import dev.kelvin.peer.PeerMessage;
+import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntryKind;
 import dev.kelvin.raft.HardState;
@@ -20,7 +23,42 @@ import java.util.concurrent.Executor;
 final class BrokenVariants {
   private BrokenVariants() {}
 
-  /** A restart forgets whom this member voted for: it can vote twice in a term. */
+  /** Members have no sessions, so they neither compare histories nor tell what they have seen. */
+  static Sabotage withoutSessions() {
+    return new Sabotage() {
+      @Override
+      public boolean setsDisksBack(long seed) {
+        return true;
+      }
+
+      @Override
+      public int frameFormat() {
+        return MessageCodec.MIN_VERSION;
+      }
+    };
+  }
+
+  /** Nobody tells a member how far it was seen, so one that has forgotten votes. */
+  static Sabotage silentWitnesses() {
+    return new Sabotage() {
+      @Override
+      public boolean setsDisksBack(long seed) {
+        return true;
+      }
+
+      @Override
+      public Transport transport(long member, Transport transport) {
+        return new OtherTransport(
+            transport,
+            message ->
+                message instanceof PeerMessage.Session(long from, long to, var report)
+                    ? new PeerMessage.Session(from, to, report.toBuilder().clearSeen().build())
+                    : message);
+      }
+    };
+  }
+
+  /** Each restart forgets whom this member voted for. */
   static Sabotage voteForgotten() {
     return new Sabotage() {
       @Override

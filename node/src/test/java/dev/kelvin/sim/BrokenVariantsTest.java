@@ -19,11 +19,17 @@ class BrokenVariantsTest {
     READ_INDEX_BELOW_WHAT_WAS_ANNOUNCED(WrongShortcuts::readBelowAnnounced, 33, 300),
     SYNC_ANNOUNCED_TOO_EARLY(WrongShortcuts::announcedBeforeSync, 24, 300),
     SECOND_CHANGE_BEFORE_THE_FIRST_COMMITTED(BrokenVariants::changeBesideChange, 6, 100),
-    APPLIED_INDEX_APART_FROM_ITS_DATA(BrokenVariants::appliedIndexApart, 1, 20);
+    APPLIED_INDEX_APART_FROM_ITS_DATA(BrokenVariants::appliedIndexApart, 1, 20),
+    RESTORED_MEMBERS_DIVERGE(BrokenVariants::withoutSessions, 1, 300, "one history: "),
+    MEMBER_THAT_HAS_FORGOTTEN_VOTES(
+        BrokenVariants::silentWitnesses, 1, 300, "acknowledged write: "),
+    FOLLOWER_THAT_WENT_BACK_EXITS(
+        BrokenVariants::withoutSessions, 1, 300, "this member has acknowledged entry");
 
     private final Supplier<Sabotage> sabotage;
     private final int known;
     private final int seeds;
+    private final String finding;
 
     /**
      * @param known the seed that the test printed last. It is tried first. If a change of the
@@ -31,6 +37,14 @@ class BrokenVariantsTest {
      * @param seeds how many seeds must be enough
      */
     Variant(Supplier<Sabotage> sabotage, int known, int seeds) {
+      this(sabotage, known, seeds, "");
+    }
+
+    /**
+     * @param finding a part of the violation that counts
+     */
+    Variant(Supplier<Sabotage> sabotage, int known, int seeds, String finding) {
+      this.finding = finding;
       this.sabotage = sabotage;
       this.known = known;
       this.seeds = seeds;
@@ -44,7 +58,9 @@ class BrokenVariantsTest {
       int seed = i == 0 ? variant.known : i;
       var result = Simulation.run(seed, variant.sabotage.get(), null);
       // A saboteur that only holds the cluster up has not shown its mistake.
-      if (result.violation() != null && !result.violation().check().equals("liveness")) {
+      if (result.violation() != null
+          && !result.violation().check().equals("liveness")
+          && result.violation().getMessage().contains(variant.finding)) {
         System.out.printf(
             "caught: %s at seed %d by %s%n",
             variant.name().toLowerCase(Locale.ROOT).replace('_', ' '),

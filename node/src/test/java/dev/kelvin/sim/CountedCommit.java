@@ -46,13 +46,13 @@ final class CountedCommit implements Sabotage {
 
   private PeerMessage instead(PeerMessage message, StateMachine own) {
     return switch (message) {
-      case Consensus(AppendResponse m) when m.accepted() -> {
+      case Consensus(AppendResponse m, _) when m.accepted() -> {
         matches
             .computeIfAbsent(new Leadership(m.to(), m.term()), l -> new HashMap<>())
             .merge(m.from(), m.index(), Math::max);
         yield message;
       }
-      case Consensus(AppendRequest m) -> new Consensus(append(m, own));
+      case Consensus(AppendRequest m, long stamp) -> new Consensus(append(m, own), stamp);
       default -> message;
     };
   }

@@ -6,7 +6,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -28,7 +30,7 @@ final class Faults {
     DELAY(2),
     REORDER(1),
     DUPLICATE(1),
-    OLD_FRAMES(1),
+    EARLIER_RELEASE(1),
     PARTITION(3),
     ONE_WAY_PARTITION(2),
     TOPPLE_LEADERS(1),
@@ -67,14 +69,16 @@ final class Faults {
   private int weatherNumber;
   private int cutNumber;
   private boolean over;
+  private long pauseBetween = PAUSE_BETWEEN;
+  private final Set<Kind> leftOut = EnumSet.noneOf(Kind.class);
 
   /** Whether voters beyond three are soon removed. Only three voters take shortcuts. */
   private final boolean prefersThree;
 
-  Faults(World world, Operator operator) {
+  Faults(World world, Operator operator, String name) {
     this.world = world;
     this.operator = operator;
-    this.random = world.seeds().of("faults");
+    this.random = world.seeds().of(name);
     this.prefersThree = random.nextBoolean();
   }
 
@@ -82,16 +86,29 @@ final class Faults {
     world
         .scheduler()
         .after(
-            Seeds.around(random, PAUSE_BETWEEN),
+            Seeds.around(random, pauseBetween),
             () -> {
               if (!over) {
                 happen(draw());
-                if (prefersThree) {
+                if (prefersThree && !leftOut.contains(Kind.REMOVE_MEMBER)) {
                   removeMember();
                 }
                 start();
               }
             });
+  }
+
+  void pauseBetween(long meanMicros) {
+    pauseBetween = meanMicros;
+  }
+
+  void leaveOut(Kind... kinds) {
+    leftOut.addAll(List.of(kinds));
+  }
+
+  /** No further fault changes the members. */
+  void keepMembers() {
+    leaveOut(Kind.LOSE_VOLUME, Kind.ADD_MEMBER, Kind.REMOVE_MEMBER, Kind.CHANGE_SIDE_BY_SIDE);
   }
 
   /** No more faults; mends everything and starts whatever is down. */
@@ -122,13 +139,17 @@ final class Faults {
   }
 
   private void happen(Kind kind) {
+    if (leftOut.contains(kind)) {
+      return;
+    }
     world.trace().line("faults", kind.name());
+    world.tally().count(SimEvent.FAULTS);
     switch (kind) {
       case DROP -> weather(new Weather(0.05 + 0.3 * random.nextDouble(), 0, 0, 0, 0));
       case DELAY -> weather(new Weather(0, 0.4, 80 * Scheduler.MILLISECOND, 0, 0));
       case REORDER -> weather(new Weather(0, 0.1, 10 * Scheduler.MILLISECOND, 0.4, 0));
       case DUPLICATE -> weather(new Weather(0, 0.1, 30 * Scheduler.MILLISECOND, 0.1, 0.4));
-      case OLD_FRAMES -> oldFrames();
+      case EARLIER_RELEASE -> earlierRelease();
       case PARTITION -> partition();
       case ONE_WAY_PARTITION -> oneWay();
       case TOPPLE_LEADERS -> toppleLeaders();
@@ -162,10 +183,12 @@ final class Faults {
         });
   }
 
-  private void oldFrames() {
-    world.frameFormat(MessageCodec.MIN_VERSION);
-    world.tally().count(SimEvent.OLD_FRAMES);
-    later(LONG, () -> world.frameFormat(MessageCodec.MAX_VERSION));
+  /** A member is rolled back to a release without sessions, and upgraded again. */
+  private void earlierRelease() {
+    var node = any(running());
+    node.restartWithFrames(MessageCodec.MIN_VERSION);
+    world.tally().count(SimEvent.EARLIER_RELEASES);
+    later(3 * LONG, () -> node.restartWithFrames(MessageCodec.MAX_VERSION));
   }
 
   /** Splits the machines in two at random; often the leader is alone. */

@@ -24,9 +24,19 @@ final class Invariants {
   private final Tally tally;
   private long clusterIndex;
   private long appliedIndex;
+  private boolean forks;
 
   Invariants(Tally tally) {
     this.tally = tally;
+  }
+
+  /** Disks have gone back, so a term and an index can be used twice. See {@link Histories}. */
+  void allowForks() {
+    forks = true;
+  }
+
+  boolean allowsForks() {
+    return forks;
   }
 
   /** Election safety (Raft paper, figure 3): at most one leader in a term. */
@@ -34,7 +44,7 @@ final class Invariants {
     var other = leaders.putIfAbsent(term, member);
     if (other == null) {
       tally.count(SimEvent.ELECTIONS);
-    } else if (other != member) {
+    } else if (other != member && !forks) {
       throw new Violation(
           "election safety",
           seenBy + " sees " + member + " lead term " + term + ", which " + other + " led");
@@ -51,6 +61,7 @@ final class Invariants {
       commands.put(entry.index(), entry.data());
     }
     if (other != null
+        && !forks
         && (other.term != committed.term
             || other.kind != committed.kind
             || other.data != committed.data)) {
@@ -63,7 +74,7 @@ final class Invariants {
 
   void installed(SnapshotMeta snapshot, String node) {
     var other = log.get(snapshot.index());
-    if (other == null || other.term != snapshot.term()) {
+    if (other == null || (other.term != snapshot.term() && !forks)) {
       throw new Violation(
           "log matching", node + " installed " + snapshot + ", but that entry is " + other);
     }
@@ -90,9 +101,9 @@ final class Invariants {
     commands.forEach((index, data) -> reader.accept(data, log.get(index).term));
   }
 
-  /** The highest index that any node has applied. */
+  /** The highest index that any node has applied; 0 if that may be lost. */
   long appliedIndex() {
-    return appliedIndex;
+    return forks ? 0 : appliedIndex;
   }
 
   long clusterIndex() {

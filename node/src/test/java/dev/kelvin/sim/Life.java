@@ -1,5 +1,7 @@
 package dev.kelvin.sim;
 
+import dev.kelvin.amnesia.Standing;
+import dev.kelvin.amnesia.WitnessFile;
 import dev.kelvin.auth.Principal;
 import dev.kelvin.checker.Operation.Result;
 import dev.kelvin.checker.Request;
@@ -20,6 +22,8 @@ import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.UnknownFormatException;
 import dev.kelvin.watch.Watches;
+import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -35,11 +39,14 @@ final class Life implements ReplicaEvents {
   private static final long TICK = 10 * Scheduler.MILLISECOND;
 
   private static final int REQUEST_TIMEOUT_TICKS = 120;
+  private static final long START_MILLIS = Instant.parse("2027-01-01T00:00:00Z").toEpochMilli();
 
   private final World world;
   private final SimNode machine;
   private final long member;
   private final RandomGenerator timing;
+  private final WitnessFile witnessFile;
+  private boolean abstains;
   final DurableLog log;
   final Store store;
   final RaftReplica replica;
@@ -70,7 +77,8 @@ final class Life implements ReplicaEvents {
     this.member = machine.member();
     this.timing = timing;
     transport = world.sabotage().transport(member, new SimTransport(world, machine, this));
-    log = volume.openLog();
+    witnessFile = volume.openWitnessFile();
+    log = volume.openLog(() -> witnessFile.acceptsLostEnd(random.nextLong()));
     store = volume.openStore(machine.codec());
     try {
       replica = replica(volume, random);
@@ -115,10 +123,12 @@ final class Life implements ReplicaEvents {
             world.keptEntries()),
         new RaftConfig(member, 100, 10, 1024, 8, 8 << 10, 1 << 20, 1 << 20),
         log,
-        new Witness(own, world.invariants(), machine.name()),
+        witnessFile,
+        new Witness(own, world.invariants(), machine.name(), volume),
         transport,
         machine.codec(),
         this,
+        () -> START_MILLIS + world.scheduler().now() / Scheduler.MILLISECOND,
         random);
   }
 
@@ -203,7 +213,7 @@ final class Life implements ReplicaEvents {
       return step.getAsBoolean();
     } catch (Violation e) {
       throw e;
-    } catch (FatalLogException e) {
+    } catch (FatalLogException | UncheckedIOException e) {
       machine.powerFailed(e);
       return false;
     } catch (UnknownFormatException e) {
@@ -250,6 +260,33 @@ final class Life implements ReplicaEvents {
         world.elected(machine);
       }
     }
+  }
+
+  @Override
+  public void standing(Standing standing) {
+    say("stands: " + standing.text(Long::toString));
+    if (!standing.equals(Standing.ORDINARY) && !world.invariants().allowsForks()) {
+      throw new Violation("abstention", machine.name() + " abstains, but no disk has gone back");
+    }
+    if (standing.abstention().isPresent()) {
+      world.oracle().ifPresent(oracle -> oracle.abstains(machine));
+    } else if (abstains) {
+      world.tally().count(SimEvent.READMISSIONS);
+      world.oracle().ifPresent(oracle -> oracle.readmitted(machine));
+    }
+    abstains = standing.abstention().isPresent();
+  }
+
+  @Override
+  public void skipsRevisions() {
+    say("skips revisions");
+    world.tally().count(SimEvent.SKIPS);
+    world.oracle().ifPresent(LossOracle::skipsRevisions);
+  }
+
+  @Override
+  public void otherHistory(long winner, long sharedRevision) {
+    answer(machine::setHistoryAside);
   }
 
   @Override

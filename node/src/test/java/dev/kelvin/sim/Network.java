@@ -55,6 +55,11 @@ final class Network {
     }
   }
 
+  /** Whether all messages between two places arrive soon. */
+  boolean isFairBetween(int one, int other) {
+    return weather.equals(Weather.FAIR) && connected(one, other) && connected(other, one);
+  }
+
   boolean connected(int from, int to) {
     return !cut[from][to];
   }

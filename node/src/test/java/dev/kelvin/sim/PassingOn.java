@@ -1,6 +1,7 @@
 package dev.kelvin.sim;
 
 import dev.kelvin.raft.Entry;
+import dev.kelvin.store.model.AppliedTerms;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.Position;
 import dev.kelvin.store.model.StateMachine;
@@ -29,6 +30,11 @@ abstract class PassingOn implements StateMachine {
   @Override
   public Position applied() {
     return inner.applied();
+  }
+
+  @Override
+  public AppliedTerms terms() {
+    return inner.terms();
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.kelvin.sim;
 
 import dev.kelvin.log.Disk;
 import dev.kelvin.log.DurableLog;
+import dev.kelvin.peer.MessageCodec;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.Entry;
@@ -16,7 +17,23 @@ import java.util.List;
  * the simulation notices. The default changes nothing.
  */
 interface Sabotage {
-  Sabotage NONE = new Sabotage() {};
+  Sabotage NONE =
+      new Sabotage() {
+        @Override
+        public boolean setsDisksBack(long seed) {
+          return seed % 2 != 0;
+        }
+      };
+
+  /** Whether the run of a seed has {@link Rewinds}. */
+  default boolean setsDisksBack(long seed) {
+    return false;
+  }
+
+  /** The frames that all nodes write at first. */
+  default int frameFormat() {
+    return MessageCodec.MAX_VERSION;
+  }
 
   /** The disk that the log of that node is to use. */
   default Disk disk(String node, Disk disk) {

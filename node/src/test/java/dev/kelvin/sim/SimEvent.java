@@ -17,7 +17,8 @@ enum SimEvent {
   REORDERED("messages reordered"),
   DUPLICATED("messages duplicated"),
   SYNCS_ANNOUNCED("syncs that a leader of three announced"),
-  OLD_FRAMES("times with the frames of an earlier release"),
+  FAULTS("faults"),
+  EARLIER_RELEASES("members rolled back to an earlier release"),
   PARTITIONS("full partitions"),
   ONE_WAY_PARTITIONS("one-way partitions"),
   LEADERS_TOPPLED("leaders cut off right after their election"),
@@ -46,7 +47,17 @@ enum SimEvent {
   LOG_CUTS("log truncations"),
   SNAPSHOTS_SENT("snapshots sent"),
   SNAPSHOTS_LOST("snapshots lost on the way"),
-  SNAPSHOTS_INSTALLED("snapshots installed");
+  SNAPSHOTS_INSTALLED("snapshots installed"),
+  COPIED_RUNNING("disks copied while their member ran"),
+  COPIED_STOPPED("disks copied while their member was down"),
+  DISKS_SET_BACK("disks set back"),
+  LOGS_SHORTENED("logs shortened"),
+  VOTES_LOST("votes lost"),
+  READMISSIONS("members that abstained and were readmitted"),
+  SKIPS("skips of revisions"),
+  LOST_BY_ALL("losses of entries that no disk had any more"),
+  UNNOTICEABLE("times that no witness was within reach"),
+  HISTORIES_SET_ASIDE("other histories set aside");
 
   private final String text;
 

@@ -32,6 +32,7 @@ final class SimNode implements Server {
 
   private long member;
   private CommandCodec codec = CommandCodec.standard();
+  private int frameFormat;
   private Life life;
   private boolean paused;
   private double clockRate = 1;
@@ -45,6 +46,7 @@ final class SimNode implements Server {
     this.world = world;
     this.place = place;
     this.name = "n" + (place + 1);
+    this.frameFormat = world.sabotage().frameFormat();
     this.random = world.seeds().of("node " + place);
     this.timing = world.seeds().of("timing " + place);
   }
@@ -133,6 +135,7 @@ final class SimNode implements Server {
       end("finds itself removed");
       return;
     }
+    world.oracle().ifPresent(oracle -> oracle.started(this));
     life.begin();
   }
 
@@ -194,6 +197,32 @@ final class SimNode implements Server {
     }
     volume = null;
     member = 0;
+  }
+
+  /** The process ends, and the machine has another volume of the same member. */
+  void replaceVolume(Volume next, String why) {
+    kill(why);
+    say(why);
+    volume = next;
+  }
+
+  /** The member goes on empty. */
+  void setHistoryAside() {
+    var empty = new Volume(name, world, member);
+    empty.followAgain(random.nextLong());
+    replaceVolume(empty, "sets its history aside");
+    world.tally().count(SimEvent.HISTORIES_SET_ASIDE);
+    start();
+  }
+
+  int frameFormat() {
+    return frameFormat;
+  }
+
+  void restartWithFrames(int format) {
+    kill("to run a release with the frames " + format);
+    frameFormat = format;
+    restart();
   }
 
   /** Kills the process right after its next vote. */
@@ -328,6 +357,7 @@ final class SimNode implements Server {
     }
     for (var message : MessageCodec.decode(frame)) {
       world.sabotage().arrived(message, life.replica);
+      world.oracle().ifPresent(oracle -> oracle.arrived(message, this));
       life.replica.receive(message);
     }
     life.wake();

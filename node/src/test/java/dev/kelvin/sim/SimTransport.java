@@ -35,18 +35,19 @@ final class SimTransport implements Transport {
       return;
     }
     world.trace().line(node.name(), "to " + to.name() + ": " + Words.of(message));
-    if (message instanceof PeerMessage.Consensus(Synced _)) {
+    if (message instanceof PeerMessage.Consensus(Synced _, _)) {
       world.tally().count(SimEvent.SYNCS_ANNOUNCED);
     }
-    var frame = MessageCodec.encode(world.frameFormat(), List.of(message));
+    var frame =
+        MessageCodec.encode(Math.min(node.frameFormat(), to.frameFormat()), List.of(message));
     world
         .network()
         .send(
             node.place(),
             to.place(),
-            message instanceof PeerMessage.Consensus,
+            message instanceof PeerMessage.Consensus || message instanceof PeerMessage.Session,
             () -> to.receive(frame));
-    if (message instanceof PeerMessage.Consensus(VoteResponse vote)
+    if (message instanceof PeerMessage.Consensus(VoteResponse vote, _)
         && vote.granted()
         && !vote.preVote()) {
       node.voted();
@@ -55,7 +56,7 @@ final class SimTransport implements Transport {
 
   @Override
   public LinkState links() {
-    return new LinkState(world.network().roundTripMicros(), world.frameFormat());
+    return new LinkState(world.network().roundTripMicros(), node.frameFormat());
   }
 
   @Override
@@ -76,7 +77,8 @@ final class SimTransport implements Transport {
                       && world.network().connected(node.place(), to.place())
                       && world.snapshotTiming().nextInt(RESETS_ONE_IN) > 0;
               if (arrives) {
-                to.life().receiveSnapshot(message, to.volume().copySnapshot(snapshot));
+                to.life()
+                    .receiveSnapshot(message, to.volume().copySnapshot(snapshot, node.volume()));
               }
               done.done(arrives);
               node.wake();

@@ -1,10 +1,12 @@
 package dev.kelvin.sim;
 
 import com.google.protobuf.ByteString;
+import dev.kelvin.amnesia.Standing;
 import dev.kelvin.checker.Linearizability;
 import dev.kelvin.checker.Operation;
 import dev.kelvin.checker.Request;
 import dev.kelvin.checker.Violation;
+import dev.kelvin.format.Feature;
 import dev.kelvin.proto.etcdserverpb.HashKVRequest;
 import dev.kelvin.store.command.CommandCodec;
 import java.util.ArrayList;
@@ -22,6 +24,7 @@ final class Simulation {
   private static final long FAULTY = 15 * Scheduler.SECOND;
   private static final long MOST_FAULTY = 30 * Scheduler.SECOND;
   private static final long PATIENCE = 60 * Scheduler.SECOND;
+  private static final int EPISODES = 3;
   private static final long CLUSTER_ID = 0xC0FFEE;
   private static final List<Long> ROUND_TRIPS_MICROS = List.of(0L, 1_000L, 2_000L, 20_000L);
 
@@ -43,7 +46,7 @@ final class Simulation {
   Simulation(long seed, Sabotage sabotage, List<String> lines) {
     world = new World(seed, sabotage, lines);
     operator = new Operator(world);
-    faults = new Faults(world, operator);
+    faults = new Faults(world, operator, "faults");
     clients =
         new Clients(
             world.scheduler(),
@@ -84,8 +87,17 @@ final class Simulation {
   private void run() {
     int distance = world.seeds().of("distance").nextInt(ROUND_TRIPS_MICROS.size());
     world.network().roundTripMicros(ROUND_TRIPS_MICROS.get(distance));
+    world.commandVersion(Feature.NEWEST_COMMAND_VERSION);
     foundCluster(world.seeds().of("size").nextBoolean() ? 3 : 5);
     clients.start();
+    if (world.sabotage().setsDisksBack(world.seeds().seed())) {
+      var rewinds = new Rewinds(this, operator);
+      for (int i = 0; i < EPISODES; i++) {
+        rewinds.episode();
+      }
+      comeToRestAndCheck(rewinds.wereHarmless());
+      return;
+    }
     faults.start();
     long start = world.scheduler().now();
     until(
@@ -130,6 +142,10 @@ final class Simulation {
 
   /** Lets everything under way end, and checks the outcome. Nothing may be broken any more. */
   void comeToRestAndCheck() {
+    comeToRestAndCheck(true);
+  }
+
+  private void comeToRestAndCheck(boolean linearizable) {
     clients.stop();
     until(
         "quiet after everything was mended", () -> clients.idle() && operator.idle() && settled());
@@ -137,7 +153,9 @@ final class Simulation {
     // A write that its client gave up may have been under way, and reach the leader only now.
     until("quiet after the last reads", this::settled);
     equalContents();
-    Linearizability.check(clients.history(), loggedOrder());
+    if (linearizable) {
+      Linearizability.check(clients.history(), loggedOrder());
+    }
   }
 
   /** The log's order of the clients' writes: no proof of anything, but worth trying first. */
@@ -186,6 +204,8 @@ final class Simulation {
       var node = world.machineOf(member.id());
       if (node == null
           || !node.serving()
+          || !node.life().replica.standing().equals(Standing.ORDINARY)
+          || !node.volume().tip().equals(leader.volume().tip())
           || node.status().term() != status.term()
           || node.store().applied().index() != status.lastIndex()) {
         return false;
@@ -201,7 +221,10 @@ final class Simulation {
           .append(node.name())
           .append(" member ")
           .append(node.member())
-          .append(node.serving() ? " " + node.status() : " is down");
+          .append(
+              node.serving()
+                  ? " " + node.status() + " " + node.life().replica.standing().text(Long::toString)
+                  : " is down");
     }
     return text.toString();
   }

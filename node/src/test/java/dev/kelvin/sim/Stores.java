@@ -98,6 +98,20 @@ final class Stores implements AutoCloseable {
       }
     }
 
+    /**
+     * Makes this a copy of another directory.
+     *
+     * @param running the store that has the other one open; null for none
+     */
+    void copyFrom(Directory other, Store running) {
+      var checkpoint = running == null ? null : running.checkpoint();
+      live = copy(checkpoint == null ? other.live : checkpoint.path());
+      followed = other.awaitsLog() ? "" : live;
+      if (checkpoint != null) {
+        running.discard(checkpoint);
+      }
+    }
+
     /** Copies a database that another member made in here. */
     String copy(String other) {
       var copy = fresh();
@@ -129,8 +143,8 @@ final class Stores implements AutoCloseable {
     return new Options().setEnv(env).setDisableAutoCompactions(true);
   }
 
-  Directory directory(long member) {
-    return new Directory("/member-" + member);
+  Directory directory(int volume) {
+    return new Directory("/volume-" + volume);
   }
 
   Store open(Directory directory, CommandCodec codec) {

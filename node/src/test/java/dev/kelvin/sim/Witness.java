@@ -11,9 +11,11 @@ import java.util.List;
 final class Witness extends PassingOn {
   private final Invariants invariants;
   private final String node;
+  private final Volume volume;
 
-  Witness(StateMachine inner, Invariants invariants, String node) {
+  Witness(StateMachine inner, Invariants invariants, String node, Volume volume) {
     super(inner);
+    this.volume = volume;
     this.invariants = invariants;
     this.node = node;
   }
@@ -27,6 +29,7 @@ final class Witness extends PassingOn {
             "log matching", node + " applies entry " + entry.index() + " after " + (next - 2));
       }
       invariants.applied(entry, node);
+      volume.applied(entry);
     }
     inner.apply(
         entries,
@@ -53,5 +56,6 @@ final class Witness extends PassingOn {
   public void install(Snapshot snapshot) {
     invariants.installed(snapshot.meta(), node);
     inner.install(snapshot);
+    volume.installed(snapshot);
   }
 }

@@ -11,9 +11,17 @@ final class Words {
 
   static String of(PeerMessage message) {
     return switch (message) {
-      case PeerMessage.Consensus(var consensus) -> of(consensus) + " term " + consensus.term();
+      case PeerMessage.Consensus(var consensus, _) -> of(consensus) + " term " + consensus.term();
       case PeerMessage.Forward m ->
           "forward " + Arrays.toString(m.requests()) + " term " + m.term();
+      case PeerMessage.Session(_, _, var m) ->
+          "session %04x echo %04x%s%s commit %d"
+              .formatted(
+                  m.getNonce() & 0xffff,
+                  m.getEcho() & 0xffff,
+                  m.getOpen() ? " open" : "",
+                  m.hasAbstention() ? " abstains" : "",
+                  m.getCommit());
       case PeerMessage.OfLeases _, PeerMessage.Report _ -> message.getClass().getSimpleName();
       case PeerMessage.ExposureRequest _, PeerMessage.ExposureResponse _ -> message.toString();
       case PeerMessage.ForwardRefused m ->

@@ -1,11 +1,11 @@
 package dev.kelvin.sim;
 
 import dev.kelvin.checker.Violation;
-import dev.kelvin.peer.MessageCodec;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.Member;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -27,7 +27,9 @@ final class World {
   private final Network network;
   private final RandomGenerator snapshotTiming;
   private final Stores stores = new Stores();
-  private int frameFormat = MessageCodec.MAX_VERSION;
+  private final Histories histories = new Histories();
+  private LossOracle oracle;
+  private int volumes;
   private int commandVersion = 1;
   private Leasing leasing;
   private Watching watching;
@@ -78,12 +80,22 @@ final class World {
     return network;
   }
 
-  int frameFormat() {
-    return frameFormat;
+  Histories histories() {
+    return histories;
   }
 
-  void frameFormat(int format) {
-    frameFormat = format;
+  /** Empty unless disks have gone back, and the cluster has not come to rest since. */
+  Optional<LossOracle> oracle() {
+    return Optional.ofNullable(oracle);
+  }
+
+  void oracle(LossOracle next) {
+    oracle = next;
+  }
+
+  /** A number that no other volume has. */
+  int nextVolume() {
+    return ++volumes;
   }
 
   /** What new members say that they read. */

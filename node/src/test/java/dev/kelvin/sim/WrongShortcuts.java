@@ -19,6 +19,7 @@ abstract class WrongShortcuts implements Sabotage {
   private record Leadership(long leader, long term) {}
 
   private final Map<Long, Transport> transports = new HashMap<>();
+  private final Map<List<Long>, Long> stamps = new HashMap<>();
   private final Map<Leadership, Long> appended = new HashMap<>();
 
   /**
@@ -34,7 +35,7 @@ abstract class WrongShortcuts implements Sabotage {
       @Override
       public void arrived(PeerMessage message, Replica replica) {
         var status = replica.status();
-        if (message instanceof Consensus(ReadIndexRequest m)
+        if (message instanceof Consensus(ReadIndexRequest m, _)
             && status.membersSettled()
             && status.term() == m.term()
             && status.membership().voters().contains(m.from())) {
@@ -55,7 +56,7 @@ abstract class WrongShortcuts implements Sabotage {
 
       @Override
       public void arrived(PeerMessage message, Replica replica) {
-        if (message instanceof Consensus(AppendResponse m) && m.accepted()) {
+        if (message instanceof Consensus(AppendResponse m, _) && m.accepted()) {
           acknowledged.merge(new Leadership(m.to(), m.term()), m.index(), Math::max);
         }
       }
@@ -89,7 +90,10 @@ abstract class WrongShortcuts implements Sabotage {
   }
 
   final void send(Message message) {
-    transports.get(message.from()).send(new Consensus(message));
+    transports
+        .get(message.from())
+        .send(
+            new Consensus(message, stamps.getOrDefault(List.of(message.from(), message.to()), 1L)));
   }
 
   final long lastSent(long leader, long term) {
@@ -102,11 +106,16 @@ abstract class WrongShortcuts implements Sabotage {
     return new OtherTransport(
         transport,
         message -> {
-          if (message instanceof Consensus(AppendRequest m)) {
+          if (message instanceof Consensus(_, long stamp)) {
+            stamps.put(List.of(member, message.to()), stamp);
+          }
+          if (message instanceof Consensus(AppendRequest m, _)) {
             appended.merge(
                 new Leadership(member, m.term()), m.prevIndex() + m.entries().size(), Math::max);
           }
-          return message instanceof Consensus(var m) ? new Consensus(instead(m)) : message;
+          return message instanceof Consensus(var m, long stamp)
+              ? new Consensus(instead(m), stamp)
+              : message;
         });
   }
 }

@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * The durable Raft log. It keeps entries and hard state in preallocated segment files
@@ -91,6 +92,16 @@ public final class DurableLog implements EntrySource, AutoCloseable {
    * @throws CorruptLogException when durable data is missing or damaged
    */
   public static DurableLog open(Disk disk, LogConfig config) {
+    return open(disk, config, () -> false);
+  }
+
+  /**
+   * As {@link #open(Disk, LogConfig)}.
+   *
+   * @param acceptsLostEnd asked if the newest segment is missing or cut short, before anything
+   *     hides that. If it returns true, the log opens with what is left.
+   */
+  public static DurableLog open(Disk disk, LogConfig config, BooleanSupplier acceptsLostEnd) {
     try {
       SegmentFiles files = new SegmentFiles(disk, config);
       files.clean();
@@ -99,13 +110,14 @@ public final class DurableLog implements EntrySource, AutoCloseable {
         throw new IllegalStateException("no log was created here");
       }
       return new DurableLog(files, new LogIndex(config.cacheBytes()), HardState.EMPTY, null)
-          .recover(disk, numbers);
+          .recover(disk, numbers, acceptsLostEnd);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private DurableLog recover(Disk disk, long[] numbers) throws IOException {
+  private DurableLog recover(Disk disk, long[] numbers, BooleanSupplier acceptsLostEnd)
+      throws IOException {
     List<Segment> segments = new ArrayList<>();
     List<Segment> dead = new ArrayList<>();
     for (long number : numbers) {
@@ -126,7 +138,13 @@ public final class DurableLog implements EntrySource, AutoCloseable {
         throw CorruptLogException.missing(expected);
       }
     }
-    files.checkNewest(segments.getLast());
+    try {
+      files.checkNewest(segments.getLast());
+    } catch (CorruptLogException lostEnd) {
+      if (!acceptsLostEnd.getAsBoolean()) {
+        throw lostEnd;
+      }
+    }
     Recovery recovery = new Recovery(index);
     for (int i = 0; i < segments.size(); i++) {
       Segment s = segments.get(i);

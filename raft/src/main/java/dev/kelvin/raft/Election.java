@@ -1,5 +1,7 @@
 package dev.kelvin.raft;
 
+import java.util.Set;
+
 /**
  * Requests, gives and counts votes (Raft paper, 5.2 and 5.4.1) and pre-votes (dissertation, 9.6).
  * {@link Roles} decides whether this member may campaign, and what follows from the result.
@@ -72,8 +74,24 @@ final class Election {
     votes.record(response.from(), response.granted());
   }
 
-  Quorum.Verdict verdict(Membership membership) {
-    return votes.verdict(membership.voters());
+  void forgetVotesOfOthers() {
+    votes.retain(member);
+  }
+
+  /** Where the votes of those that do not abstain are no majority, it takes all voters. */
+  Quorum.Verdict verdict(Membership membership, Set<Long> abstaining) {
+    var verdict = votes.verdict(membership.voters());
+    boolean counts =
+        hasMajority(membership, abstaining)
+            || membership.voters().stream().allMatch(votes::granted);
+    return verdict == Quorum.Verdict.WON && !counts ? Quorum.Verdict.PENDING : verdict;
+  }
+
+  /** Whether a majority has voted for this member, and neither it nor they abstain. */
+  boolean hasMajority(Membership membership, Set<Long> abstaining) {
+    return !abstaining.contains(member)
+        && Quorum.reached(
+            membership.voters(), voter -> votes.granted(voter) && !abstaining.contains(voter));
   }
 
   /** Refuses a candidate of an earlier term, and tells it the current term. */

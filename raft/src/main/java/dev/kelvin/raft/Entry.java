@@ -7,7 +7,8 @@ package dev.kelvin.raft;
  * @param index position in the log, starting at 1
  * @param term term of the leader that created the entry
  * @param kind kind of the entry
- * @param data encoded command; empty for {@link EntryKind#NOOP}
+ * @param data encoded command; for {@link EntryKind#NOOP} empty, or the ID of the term ({@link
+ *     TermHistory})
  */
 public record Entry(long index, long term, EntryKind kind, byte[] data) {
   /** Bytes that every limit counts for an entry in addition to its data. */

@@ -124,12 +124,12 @@ final class Followership {
   }
 
   /** The snapshot has replaced the state machine and the log. */
-  void installed(SnapshotMeta snapshot) {
+  void installed(SnapshotMeta snapshot, TermHistory terms) {
     if (!snapshot.equals(installing) || !installHandedOut) {
       throw new IllegalStateException("installed " + snapshot + ", expected " + installing);
     }
     installEnded();
-    log.restore(snapshot);
+    log.restore(snapshot, terms);
   }
 
   /** The installation is over, with or without success. */

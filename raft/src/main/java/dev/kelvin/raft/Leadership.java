@@ -3,6 +3,7 @@ package dev.kelvin.raft;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The state and the work of a leader. An object of this class exists from the election until the
@@ -46,14 +47,25 @@ final class Leadership {
   private boolean heartbeatDue = true;
   private boolean settled;
 
+  /** The members that abstain. {@link Roles} changes this set. */
+  private final Set<Long> abstaining;
+
+  /** See {@link Raft#leadsByAll}. */
+  private boolean byAll;
+
   /** Starts leading: appends an empty entry, which commits the entries of earlier terms. */
   Leadership(
       RaftConfig config,
       RaftLog log,
       Outbox out,
       long term,
+      long termId,
       Membership membership,
+      Set<Long> abstaining,
+      boolean byAll,
       RaftListener listener) {
+    this.abstaining = abstaining;
+    this.byAll = byAll;
     this.listener = listener;
     this.config = config;
     this.log = log;
@@ -67,7 +79,7 @@ final class Leadership {
     for (Progress peer : peers) {
       peer.active = false;
     }
-    append(EntryKind.NOOP, new byte[0]);
+    append(EntryKind.NOOP, TermHistory.firstEntryData(termId));
   }
 
   private int append(EntryKind kind, byte[] data) {
@@ -79,11 +91,30 @@ final class Leadership {
   /** Uses a new membership from now on. */
   void membershipApplied(Membership applied) {
     setMembers(applied);
-    if (transferTarget != 0 && !applied.voters().contains(transferTarget)) {
+    if (transferTarget != 0 && !counts(transferTarget)) {
       endTransfer();
     }
     advanceCommit();
     finishReads();
+  }
+
+  void abstentionsChanged() {
+    byAll &=
+        abstaining.contains(config.member())
+            || !Quorum.reached(membership.voters(), voter -> !abstaining.contains(voter));
+    membershipApplied(membership);
+  }
+
+  boolean byAll() {
+    return byAll;
+  }
+
+  /** See {@link Raft#reconnected}. */
+  void reconnected(long member) {
+    Progress peer = peer(member);
+    if (peer != null) {
+      peer.forget(log.lastIndex());
+    }
   }
 
   private void setMembers(Membership members) {
@@ -108,6 +139,7 @@ final class Leadership {
       progress.active = true;
     }
     progress.learner = learner;
+    progress.abstains = abstaining.contains(member);
     return progress;
   }
 
@@ -187,7 +219,9 @@ final class Leadership {
     electionElapsed = 0;
     settled = true;
     endTransfer();
-    boolean quorum = Quorum.reached(membership.voters(), this::active);
+    boolean quorum =
+        Quorum.reached(membership.voters(), voter -> counts(voter) && active(voter))
+            || (byAll && membership.voters().stream().allMatch(this::active));
     for (Progress peer : peers) {
       peer.wasActive = peer.active;
       peer.active = false;
@@ -198,6 +232,12 @@ final class Leadership {
 
   int ticksUntilHeartbeat() {
     return config.heartbeatTicks() - heartbeatElapsed;
+  }
+
+  /** Whether a member is a voter that does not abstain. */
+  private boolean counts(long member) {
+    Progress peer = peer(member);
+    return peer != null && peer.counts();
   }
 
   private boolean active(long member) {
@@ -239,7 +279,7 @@ final class Leadership {
       return;
     }
     peer.heartbeatAnswered(log.lastIndex());
-    if (!peer.learner) {
+    if (peer.counts()) {
       reads.acknowledge(response.from(), response.round(), response.persisted());
       finishReads();
     }
@@ -250,7 +290,7 @@ final class Leadership {
         && settledTrio()
         && !stalled()
         && request.term() == term
-        && membership.voters().contains(request.from())) {
+        && counts(request.from())) {
       // The request proves what the sender's answer to a heartbeat would prove.
       answer(new ReadRounds.Read(request.from(), request.context()), readIndex());
     } else {
@@ -260,7 +300,10 @@ final class Leadership {
 
   /** Whether the group has three voters and nobody else, and no change of that is in progress. */
   private boolean settledTrio() {
-    return membership.voters().size() == 3 && membership.learners().isEmpty() && membersSettled();
+    return membership.voters().size() == 3
+        && membership.learners().isEmpty()
+        && membersSettled()
+        && !byAll;
   }
 
   /**
@@ -296,7 +339,7 @@ final class Leadership {
    * or in a {@link Message.ReadIndexResponse}.
    */
   void read(long member, long context) {
-    if (committedInTerm() && soleVoter()) {
+    if (committedInTerm() && soleVoter() && !byAll) {
       answer(new ReadRounds.Read(member, context), readIndex());
     } else if (!reads.add(member, context)) {
       answer(new ReadRounds.Read(member, context), -1);
@@ -342,7 +385,7 @@ final class Leadership {
   }
 
   boolean transfer(long to) {
-    if (!membership.voters().contains(to) || to == config.member()) {
+    if (!counts(to) || to == config.member()) {
       return false;
     }
     if (to != transferTarget) {
@@ -370,7 +413,7 @@ final class Leadership {
       listener.overtaken();
       Progress successor = null;
       for (Progress peer : peers) {
-        boolean may = !peer.learner && peer.member != config.member();
+        boolean may = peer.counts() && peer.member != config.member();
         if (may && (successor == null || peer.match() > successor.match())) {
           successor = peer;
         }
@@ -419,12 +462,14 @@ final class Leadership {
    */
   private void advanceCommit() {
     int count = 0;
+    long ofAll = Long.MAX_VALUE;
     for (Progress peer : peers) {
       if (!peer.learner) {
-        matches[count++] = match(peer);
+        matches[count++] = peer.abstains ? 0 : match(peer);
+        ofAll = Math.min(ofAll, match(peer));
       }
     }
-    long index = Quorum.committed(matches, count);
+    long index = byAll ? ofAll : Quorum.committed(matches, count);
     if (index < firstOwnIndex || index <= log.commit()) {
       return;
     }
@@ -450,7 +495,7 @@ final class Leadership {
     boolean roundStarted = false;
     // A stalled round may be over, because its entries are committed.
     finishReads();
-    if (committedInTerm() && reads.startable(maxRounds)) {
+    if (committedInTerm() && !byAll && reads.startable(maxRounds)) {
       reads.start(nextRound, readIndex());
       roundStarted = true;
       finishReads();
@@ -538,7 +583,7 @@ final class Leadership {
                 peer.match(),
                 peer.next(),
                 peer.state(),
-                peer.active || peer.wasActive));
+                (peer.active || peer.wasActive) && !peer.abstains));
       }
     }
     return status;

@@ -29,6 +29,9 @@ final class Progress {
   final Inflights inflights;
   boolean learner;
 
+  /** See {@link Raft#abstain}. */
+  boolean abstains;
+
   /** Whether the member has answered since the last quorum check. */
   boolean active;
 
@@ -52,6 +55,11 @@ final class Progress {
     this.member = member;
     this.next = next;
     this.inflights = inflights;
+  }
+
+  /** Whether the member counts in a majority. */
+  boolean counts() {
+    return !learner && !abstains;
   }
 
   RaftStatus.State state() {
@@ -80,7 +88,7 @@ final class Progress {
    * Whether the member gets entries, and has written those that are older than two quorum checks.
    */
   boolean keepsUp() {
-    return state == RaftStatus.State.REPLICATE && match >= dueIndex;
+    return state == RaftStatus.State.REPLICATE && match >= dueIndex && !abstains;
   }
 
   boolean paused() {
@@ -205,6 +213,15 @@ final class Progress {
     next = match + 1;
     sentCommit = Math.min(sentCommit, match);
     poked = true;
+  }
+
+  /** Begins again as after an election. A snapshot that is on its way is still awaited. */
+  void forget(long lastIndex) {
+    match = 0;
+    if (state != RaftStatus.State.SNAPSHOT) {
+      becomeProbe();
+      next = lastIndex + 1;
+    }
   }
 
   void becomeSnapshot() {

@@ -46,7 +46,8 @@ public final class Raft {
    * @param hardState the persisted hard state; {@link HardState#EMPTY} for a new replica
    * @param membership membership as of {@code applied}
    * @param applied index up to which the state machine has applied the log
-   * @param random source of the random election timeouts
+   * @param appliedTerms the terms of the entries up to {@code applied}
+   * @param random source of the random election timeouts, and of the IDs of terms
    * @param listener is informed about roles, refused votes and followers that lag
    */
   public Raft(
@@ -55,10 +56,11 @@ public final class Raft {
       HardState hardState,
       Membership membership,
       long applied,
+      TermHistory appliedTerms,
       RandomGenerator random,
       RaftListener listener) {
     this.config = config;
-    this.log = new RaftLog(log, hardState.commit(), applied);
+    this.log = new RaftLog(log, hardState.commit(), applied, appliedTerms);
     this.durable = new DurableTerm(hardState);
     var promises = new Promises(this.log, durable, out);
     this.followership = new Followership(config.member(), this.log, durable, out, promises);
@@ -270,6 +272,43 @@ public final class Raft {
     return shortcuts && isLeader() && leadership().mayAnnounce();
   }
 
+  /**
+   * Sets whether a member, which may be this one, has forgotten promises. It then gets entries and
+   * answers as usual, but counts only in a quorum of all voters.
+   */
+  public void abstain(long member, boolean abstains) {
+    roles.abstain(member, abstains);
+  }
+
+  /** Sets whether this member may campaign. At first it may. */
+  public void allowCampaigns(boolean allowed) {
+    roles.allowCampaigns(allowed);
+  }
+
+  /**
+   * Reports that a member may have restarted or gone back. A leader forgets how much of the log
+   * that member has, and a candidate forgets the votes of all others.
+   */
+  public void reconnected(long member) {
+    roles.reconnected(member);
+  }
+
+  /**
+   * Drops entries that are not committed here, from an index on, because the leader or a committed
+   * entry contradicts them. Not while a snapshot is being installed.
+   */
+  public void discardFrom(long index) {
+    roles.discardFrom(index);
+  }
+
+  /**
+   * Whether this member leads by the votes of all voters, because those that do not abstain are no
+   * majority. Entries that none of them has may have been committed before.
+   */
+  public boolean leadsByAll() {
+    return isLeader() && leadership().byAll();
+  }
+
   /** Hint that messages to a member were lost. The leader then probes that member's log again. */
   public void peerUnreachable(long member) {
     if (isLeader()) {
@@ -347,9 +386,11 @@ public final class Raft {
   /**
    * Reports that the snapshot of {@link Effects#install} has replaced the state machine and the
    * log.
+   *
+   * @param terms the terms of the entries that the snapshot contains
    */
-  public void snapshotInstalled(SnapshotMeta snapshot) {
-    followership.installed(snapshot);
+  public void snapshotInstalled(SnapshotMeta snapshot, TermHistory terms) {
+    followership.installed(snapshot, terms);
     roles.adopt(snapshot.membership());
     if (leader() != 0 && !isLeader()) {
       followership.accept(leader(), snapshot.index());
@@ -440,6 +481,15 @@ public final class Raft {
   /** Index of the last entry, persisted or not. */
   public long lastIndex() {
     return log.lastIndex();
+  }
+
+  public long commit() {
+    return log.commit();
+  }
+
+  /** The terms of all entries, persisted or not. It is a new object after each change. */
+  public TermHistory terms() {
+    return log.terms();
   }
 
   public boolean isLeader() {

@@ -56,7 +56,12 @@ final class RaftLog {
   /** Index of the last membership change found by this search. */
   private long lastMembership;
 
-  RaftLog(EntrySource source, long commit, long applied) {
+  private TermHistory terms;
+
+  /**
+   * @param appliedTerms the terms of the entries up to {@code applied}
+   */
+  RaftLog(EntrySource source, long commit, long applied, TermHistory appliedTerms) {
     this.source = source;
     this.offset = source.lastIndex() + 1;
     this.persistedTerm = source.term(source.lastIndex());
@@ -78,6 +83,17 @@ final class RaftLog {
     this.applying = applied;
     this.applied = applied;
     this.searched = applied;
+    terms = appliedTerms;
+    for (long index = applied + 1; index < offset; index++) {
+      if (source.term(index) != source.term(index - 1)) {
+        terms = terms.with(source.entries(index, index + 1, 1).getFirst());
+      }
+    }
+  }
+
+  /** A new object after each change. */
+  TermHistory terms() {
+    return terms;
   }
 
   long firstIndex() {
@@ -214,6 +230,7 @@ final class RaftLog {
           "entry " + entry.index() + " of term " + entry.term() + " after " + describeLast());
     }
     tail.add(entry);
+    terms = terms.with(entry);
   }
 
   /**
@@ -236,7 +253,8 @@ final class RaftLog {
     }
   }
 
-  private void truncate(long from) {
+  /** Drops the entries from an index on. The persisted log keeps them until others replace them. */
+  void truncate(long from) {
     if (from <= commit) {
       throw new IllegalStateException(
           "entry " + from + " conflicts, but entries up to " + commit + " are committed");
@@ -252,6 +270,7 @@ final class RaftLog {
       persistedTerm = source.term(from - 1);
     }
     unwritten = Math.min(unwritten, from);
+    terms = terms.before(from);
   }
 
   /** Raises the commit index; never lowers it. */
@@ -415,13 +434,14 @@ final class RaftLog {
   }
 
   /** Called when a snapshot has replaced the state machine and the persisted log. */
-  void restore(SnapshotMeta snapshot) {
+  void restore(SnapshotMeta snapshot, TermHistory snapshotTerms) {
     if (!quiet() || snapshot.index() <= commit) {
       throw new IllegalStateException(
           "snapshot at " + snapshot.index() + " installed over a log committed up to " + commit);
     }
     tail.clear();
     offset = snapshot.index() + 1;
+    terms = snapshotTerms;
     persistedTerm = snapshot.term();
     unwritten = offset;
     commit = snapshot.index();

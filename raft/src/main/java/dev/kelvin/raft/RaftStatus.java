@@ -39,7 +39,7 @@ public record RaftStatus(
    *
    * @param match highest index that is known to be durable on that member
    * @param active whether the member has answered within the current or the previous election
-   *     timeout
+   *     timeout, and does not abstain
    */
   public record Peer(
       long member, boolean learner, long match, long next, State state, boolean active) {}

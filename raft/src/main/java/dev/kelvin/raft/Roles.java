@@ -1,6 +1,8 @@
 package dev.kelvin.raft;
 
 import dev.kelvin.raft.RaftStatus.Role;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -17,6 +19,11 @@ final class Roles {
   private final Followership followership;
   private final ForwardedReads forwarded;
   private final RaftListener listener;
+  private final RandomGenerator random;
+
+  /** See {@link Raft#abstain}. */
+  private final Set<Long> abstaining = new HashSet<>();
+
   private Membership membership;
 
   private long leader;
@@ -24,6 +31,7 @@ final class Roles {
   private Leadership leadership;
 
   private boolean writesHang;
+  private boolean campaignsAllowed = true;
 
   /**
    * Term in which the leader asked this member to take over while a membership change was not
@@ -56,6 +64,7 @@ final class Roles {
     this.timer = new ElectionTimer(config.electionTicks(), random);
     this.election = new Election(config.member(), log, durable, out, promises, listener);
     this.listener = listener;
+    this.random = random;
     this.followership = followership;
     this.forwarded = forwarded;
     this.membership = membership;
@@ -201,6 +210,46 @@ final class Roles {
       becomeFollower(durable.term(), from, "the leader of this term was heard");
     }
     timer.heard();
+    if (abstains() && durable.vote() == 0) {
+      // The vote that this member has forgotten may have elected this leader.
+      durable.set(durable.term(), from);
+    }
+  }
+
+  private boolean abstains() {
+    return !abstaining.isEmpty() && abstaining.contains(config.member());
+  }
+
+  /** See {@link Raft#abstain}. */
+  void abstain(long member, boolean abstains) {
+    if (!(abstains ? abstaining.add(member) : abstaining.remove(member))) {
+      return;
+    }
+    if (abstains && member == config.member() && role != Role.FOLLOWER) {
+      becomeFollower(durable.term(), 0, "it has forgotten what it had promised");
+    } else if (leadership != null) {
+      leadership.abstentionsChanged();
+    }
+  }
+
+  void allowCampaigns(boolean allowed) {
+    campaignsAllowed = allowed;
+  }
+
+  /** See {@link Raft#reconnected}. */
+  void reconnected(long member) {
+    election.forgetVotesOfOthers();
+    if (leadership != null) {
+      leadership.reconnected(member);
+    }
+  }
+
+  /** See {@link Raft#discardFrom}. */
+  void discardFrom(long index) {
+    if (role != Role.FOLLOWER) {
+      becomeFollower(durable.term(), 0, "another member contradicts the end of its log");
+    }
+    log.truncate(index);
   }
 
   /** See {@link Raft#leaderConnectionLost}. */
@@ -254,7 +303,11 @@ final class Roles {
    * @param transfer whether the leader asked for it. The member then skips the pre-vote.
    */
   void campaign(boolean transfer) {
-    if (leadership != null || writesHang || !promotable() || log.membershipUnapplied()) {
+    if (leadership != null
+        || writesHang
+        || !campaignsAllowed
+        || !promotable()
+        || log.membershipUnapplied()) {
       return;
     }
     if (transfer) {
@@ -266,7 +319,7 @@ final class Roles {
   }
 
   private void decideElection() {
-    switch (election.verdict(membership)) {
+    switch (election.verdict(membership, abstaining)) {
       case WON -> {
         if (role == Role.PRE_CANDIDATE) {
           becomeCandidate(false, "a quorum would vote for it");
@@ -333,7 +386,17 @@ final class Roles {
     enter(durable.term(), config.member());
     timer.heard();
     changeRole(Role.LEADER, "a quorum voted for it");
-    leadership = new Leadership(config, log, out, durable.term(), membership, listener);
+    leadership =
+        new Leadership(
+            config,
+            log,
+            out,
+            durable.term(),
+            random.nextLong(),
+            membership,
+            abstaining,
+            !election.hasMajority(membership, abstaining),
+            listener);
   }
 
   /** Called when a membership change was applied. */

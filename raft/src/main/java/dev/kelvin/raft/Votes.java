@@ -17,6 +17,15 @@ final class Votes {
     ballots.putIfAbsent(member, granted);
   }
 
+  boolean granted(long member) {
+    return ballots.getOrDefault(member, false);
+  }
+
+  /** Forgets all votes but that of one member. */
+  void retain(long member) {
+    ballots.keySet().retainAll(Set.of(member));
+  }
+
   Quorum.Verdict verdict(Set<Long> voters) {
     int granted = 0;
     int refused = 0;

@@ -138,7 +138,7 @@ class PartsTest {
         entries.add(entry(index, 1));
       }
       disk.write(new Effects.Persist(null, entries, List.of()));
-      return new RaftLog(disk, 0, 0);
+      return new RaftLog(disk, 0, 0, TermHistory.EMPTY);
     }
 
     private List<Entry> write(RaftLog log, long mark) {

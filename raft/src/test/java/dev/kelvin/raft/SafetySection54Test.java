@@ -141,13 +141,21 @@ class SafetySection54Test {
                 new HardState(1, 0, 3),
                 THREE,
                 0,
+                TermHistory.EMPTY,
                 new Random(1),
                 new RaftListener() {}));
     assertThrows(
         IllegalStateException.class,
         () ->
             new Raft(
-                config, disk, HardState.EMPTY, THREE, 4, new Random(1), new RaftListener() {}));
+                config,
+                disk,
+                HardState.EMPTY,
+                THREE,
+                4,
+                TermHistory.EMPTY,
+                new Random(1),
+                new RaftListener() {}));
     Net net = Net.ledBy1(3);
     assertThrows(
         IllegalStateException.class,

@@ -188,8 +188,10 @@ class SnapshotTest {
   void onlyTheSnapshotThatWasHandedOutCanBeReported() {
     Net net = Net.ledBy1(3);
     var meta = new SnapshotMeta(9, 1, THREE);
-    assertThrows(IllegalStateException.class, () -> net.raft(3).snapshotInstalled(meta));
+    assertThrows(
+        IllegalStateException.class, () -> net.raft(3).snapshotInstalled(meta, TermHistory.EMPTY));
     net.raft(3).step(new Message.InstallSnapshot(1, 3, 1, meta));
-    assertThrows(IllegalStateException.class, () -> net.raft(3).snapshotInstalled(meta));
+    assertThrows(
+        IllegalStateException.class, () -> net.raft(3).snapshotInstalled(meta, TermHistory.EMPTY));
   }
 }

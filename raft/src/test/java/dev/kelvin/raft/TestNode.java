@@ -54,7 +54,15 @@ final class TestNode {
     snapshotsTo.clear();
     install = null;
     raft =
-        new Raft(config, disk, disk.hardState, membership, applied, random, new RaftListener() {});
+        new Raft(
+            config,
+            disk,
+            disk.hardState,
+            membership,
+            applied,
+            TermHistory.endingAt(applied, appliedTerm),
+            random,
+            new RaftListener() {});
   }
 
   /** Begins the log with the founding of a group of these voters, and applies it. */
@@ -148,7 +156,7 @@ final class TestNode {
     applied = meta.index();
     appliedTerm = meta.term();
     disk.reset(meta.index(), meta.term());
-    raft.snapshotInstalled(meta);
+    raft.snapshotInstalled(meta, TermHistory.endingAt(meta.index(), meta.term()));
   }
 
   static Membership changed(Membership from, String changes) {

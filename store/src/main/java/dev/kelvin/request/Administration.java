@@ -13,6 +13,7 @@ import dev.kelvin.proto.care.RecoverRequest;
 import dev.kelvin.proto.care.RemoveRequest;
 import dev.kelvin.proto.care.ResetRootRequest;
 import dev.kelvin.proto.care.SetAsideRequest;
+import dev.kelvin.proto.care.SkipRevisionsRequest;
 import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.care.TransferRequest;
 import dev.kelvin.proto.care.UpdateRequest;
@@ -108,7 +109,12 @@ public final class Administration {
           case RecoverRequest recover -> member(recover.getMemberId());
           case ResetRootRequest _ -> Map.of("user", "root");
           case StandbyCommand standby when !standby.hasProgress() -> Map.of();
-          case BootstrapRequest _, LeaveRequest _, DemoteRequest _, InstallRequest _ -> Map.of();
+          case BootstrapRequest _,
+              LeaveRequest _,
+              DemoteRequest _,
+              InstallRequest _,
+              SkipRevisionsRequest _ ->
+              Map.of();
           default -> null;
         });
   }

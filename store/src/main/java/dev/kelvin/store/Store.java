@@ -9,6 +9,7 @@ import dev.kelvin.store.command.AuthEntry;
 import dev.kelvin.store.command.CommandCodec;
 import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.command.LoggedUsers;
+import dev.kelvin.store.model.AppliedTerms;
 import dev.kelvin.store.model.ChangeListener;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.LeaseListener;
@@ -68,6 +69,11 @@ public final class Store extends StoreReader implements StateMachine {
   @Override
   public Position applied() {
     return live.open.meta().applied();
+  }
+
+  @Override
+  public AppliedTerms terms() {
+    return live.open.terms();
   }
 
   @Override

@@ -130,7 +130,7 @@ public final class StoreReads {
    */
   static ApiError failure(Node node, RuntimeException e) {
     var state = node.state();
-    if (state != NodeState.VOTER && state != NodeState.LEARNER) {
+    if (state != NodeState.VOTER && state != NodeState.LEARNER && state != NodeState.ABSTAINING) {
       return ApiError.STOPPED;
     }
     LOG.error("A read failed", e);

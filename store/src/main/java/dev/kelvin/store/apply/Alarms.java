@@ -85,7 +85,17 @@ public final class Alarms {
       case PUT, TIMED_PUT, DELETE_RANGE, COMPACT, LEASE_GRANT, LEASE_REVOKE, LEASE_EXPIRE -> true;
       case REPLAY -> GrowthCheck.adds(command);
       case TXN -> !ReadOnlyTxn.onlyReads(Payloads.parse(TxnRequest.parser(), command.payload()));
-      case LEASE_CHECKPOINT, ALARM, MEMBER, AUTH, FORMAT, MARK, HOLD, TENANT, STANDBY, INSTALL ->
+      case LEASE_CHECKPOINT,
+          ALARM,
+          MEMBER,
+          AUTH,
+          FORMAT,
+          MARK,
+          HOLD,
+          TENANT,
+          STANDBY,
+          INSTALL,
+          SKIP_REVISIONS ->
           false;
     };
   }

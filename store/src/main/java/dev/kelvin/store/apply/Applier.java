@@ -11,6 +11,7 @@ import dev.kelvin.auth.RequestRights;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.format.Feature;
 import dev.kelvin.memory.MemoryPlan;
+import dev.kelvin.proto.care.SkipRevisionsCommand;
 import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.proto.etcdserverpb.AlarmRequest;
 import dev.kelvin.proto.etcdserverpb.AlarmResponse;
@@ -198,6 +199,8 @@ public final class Applier {
             case TENANT -> changeTenants(parse(TenantCommand.parser(), command));
             case STANDBY -> roles().run(parse(StandbyCommand.parser(), command));
             case INSTALL -> roles().refuse(parse(InstallRequest.parser(), command));
+            case SKIP_REVISIONS ->
+                roles().skipRevisions(parse(SkipRevisionsCommand.parser(), command));
             case MEMBER -> member(command.payload().toByteArray());
             // Parts of it are stored, and other releases store their unknown fields, too.
             case AUTH -> changeUsers(AuthCommand.parseFrom(command.payload()));
@@ -214,7 +217,7 @@ public final class Applier {
     var refusal =
         switch (command.kind()) {
           case AUTH, HOLD, REPLAY, STANDBY, INSTALL -> auth.admin(client);
-          case MEMBER, ALARM, TENANT -> null;
+          case MEMBER, ALARM, TENANT, SKIP_REVISIONS -> null;
           case COMPACT -> journal.roleRefusal();
           default ->
               journal.isCopy() && Alarms.changes(command)

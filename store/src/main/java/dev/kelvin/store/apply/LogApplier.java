@@ -7,6 +7,7 @@ import dev.kelvin.store.command.Command;
 import dev.kelvin.store.command.CommandCodec;
 import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.command.MemberChangeCodec;
+import dev.kelvin.store.model.AppliedTerms;
 import dev.kelvin.store.model.ChangeListener;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.LeaseListener;
@@ -21,6 +22,7 @@ import dev.kelvin.store.rocks.RowBatch;
 import dev.kelvin.store.rocks.RowFormat;
 import dev.kelvin.store.rocks.StoreConfig;
 import dev.kelvin.store.rocks.StoreException;
+import dev.kelvin.store.rocks.TermsRow;
 import dev.kelvin.store.scan.CachedDatabase;
 import dev.kelvin.store.scan.DatabaseSource;
 import dev.kelvin.store.scan.LeaseRows;
@@ -260,6 +262,7 @@ final class LogApplier {
     private final List<UnreadRanges> unread = new ArrayList<>();
 
     private final List<MembershipEntry> memberships = new ArrayList<>();
+    private AppliedTerms terms = live.terms();
 
     Run(WriteTxn state, LeaseBatch batch, DatabaseSource base, RowBatch rows, boolean tell) {
       this.state = state;
@@ -289,11 +292,12 @@ final class LogApplier {
     }
 
     void carryOut(int number) {
+      var entry = entries.get(number);
+      terms = terms.with(entry, state.revision());
       var command = commands.get(number);
       if (command == null) {
         return;
       }
-      var entry = entries.get(number);
       boolean wanted = listener.waits(command.incarnation(), command.request());
       var outcome = applier.apply(command, entry.term(), wanted);
       if (wanted) {
@@ -324,6 +328,9 @@ final class LogApplier {
         }
         rows.put(CompactedHistory.ROW, history.encode());
       }
+      if (terms != live.terms()) {
+        rows.put(TermsRow.KEY, TermsRow.encode(terms, next.cluster().id()));
+      }
       var usage = tenants.finish();
       live.publish(
           rows,
@@ -335,6 +342,7 @@ final class LogApplier {
             batch.publish();
             usage.run();
             live.tenants(tenants.tenants());
+            live.terms(terms);
           });
       meter.add(applier.counts());
       meter.add(batch.told());

@@ -8,6 +8,7 @@ import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.store.model.Alarm;
+import dev.kelvin.store.model.AppliedTerms;
 import dev.kelvin.store.model.ChangeListener;
 import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Lease;
@@ -28,6 +29,7 @@ import dev.kelvin.store.rocks.RowBatch;
 import dev.kelvin.store.rocks.RowFormat;
 import dev.kelvin.store.rocks.StoreConfig;
 import dev.kelvin.store.rocks.StoreException;
+import dev.kelvin.store.rocks.TermsRow;
 import dev.kelvin.store.scan.BriefSource;
 import dev.kelvin.store.scan.CachedDatabase;
 import dev.kelvin.store.scan.DatabaseSource;
@@ -85,6 +87,7 @@ public final class OpenStore {
   private volatile Alarms alarms;
   private volatile AuthState auth;
   private volatile Tenants tenants;
+  private volatile AppliedTerms terms;
 
   /** Null unless the database is being copied. */
   private volatile PinnedStates copied;
@@ -99,6 +102,7 @@ public final class OpenStore {
     try {
       meta = Meta.decode(database.get(Meta.ROW));
       alarms = Alarms.decode(database.get(Alarms.ROW));
+      terms = TermsRow.decode(database.get(TermsRow.KEY), meta);
       auth = AuthRow.decode(database.get(AuthRow.KEY));
       housekeeping =
           new GarbageCollector(database, HOUSEKEEPING_EVENTS, config.deletedRangeBytes(), meter);
@@ -154,6 +158,15 @@ public final class OpenStore {
   /** Called while a batch is published. */
   void tenants(Tenants next) {
     tenants = next;
+  }
+
+  public AppliedTerms terms() {
+    return terms;
+  }
+
+  /** Called while a batch is published. */
+  void terms(AppliedTerms next) {
+    terms = next;
   }
 
   public List<Lease> leases() {

@@ -5,6 +5,8 @@ import com.google.protobuf.ByteString;
 import dev.kelvin.auth.AuthState;
 import dev.kelvin.auth.RootPassword;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.format.RevisionClock;
+import dev.kelvin.proto.care.SkipRevisionsCommand;
 import dev.kelvin.proto.standby.ClusterRole;
 import dev.kelvin.proto.standby.Failover;
 import dev.kelvin.proto.standby.InstallRequest;
@@ -110,9 +112,24 @@ final class RoleChanges {
       applier.state().cutHistory(next);
       journal.restart(next);
     } else {
-      applier.state().cutHistory(journal.skip(applier.state().compact(), revision, next));
-      applier.state().skips(RevisionSkips.of(journal.state()));
+      noteSkip(next);
     }
+  }
+
+  /** Goes on beyond all revisions that a history can have used which the members have lost. */
+  Outcome skipRevisions(SkipRevisionsCommand command) {
+    if (Standbys.hasOwnRevisions(journal.state()) && !journal.isCopy()) {
+      long next = RevisionClock.nextRevision(revision, command.getTimeMillis());
+      applier.revisions().end(next);
+      applier.revisions().withholdChanges();
+      noteSkip(next);
+    }
+    return new Outcome.Done(command);
+  }
+
+  private void noteSkip(long next) {
+    applier.state().cutHistory(journal.skip(applier.state().compact(), revision, next));
+    applier.state().skips(RevisionSkips.of(journal.state()));
   }
 
   private void dropLocalRoot(boolean keepPassword) {

@@ -63,6 +63,7 @@ public final class CommandCodec {
       case TENANT -> ofTenantChange(payload);
       case STANDBY -> ofRoleChange(payload);
       case INSTALL -> ofInstall(payload);
+      case SKIP_REVISIONS -> Feature.RESTORED_VOLUMES.commandVersion();
       case AUTH -> Feature.USERS.commandVersion();
       default -> client.isNobody() ? 1 : Feature.USERS.commandVersion();
     };

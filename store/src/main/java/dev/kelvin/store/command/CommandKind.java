@@ -51,7 +51,9 @@ public enum CommandKind {
   /** kelvin.standby.v1.StandbyCommand. This kind and the next need format version 8. */
   STANDBY(23),
   /** kelvin.standby.v1.InstallRequest. */
-  INSTALL(24);
+  INSTALL(24),
+  /** kelvin.care.v1.SkipRevisionsCommand. Needs format version 10. */
+  SKIP_REVISIONS(25);
 
   private final int code;
 

@@ -47,7 +47,8 @@ public final class GrowthCheck {
           HOLD,
           TENANT,
           STANDBY,
-          INSTALL ->
+          INSTALL,
+          SKIP_REVISIONS ->
           false;
     };
   }

@@ -39,6 +39,11 @@ public final class Standbys {
     return journal.getStandby().getRole() == ClusterRole.PRIMARY;
   }
 
+  /** Whether a cluster may skip revisions. A standby keeps those of its primary. */
+  public static boolean hasOwnRevisions(JournalStateOrBuilder journal) {
+    return isPrimary(journal) || journal.getStandby().getRecovered();
+  }
+
   /** Returns why a cluster takes no writes and no linearizable reads. */
   public static @Nullable ApiError refusal(JournalStateOrBuilder journal) {
     return switch (journal.getStandby().getRole()) {

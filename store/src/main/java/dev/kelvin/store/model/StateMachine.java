@@ -55,6 +55,9 @@ public interface StateMachine extends AutoCloseable {
   /** Returns the position of the last applied entry. */
   Position applied();
 
+  /** Returns the terms of the applied entries. */
+  AppliedTerms terms();
+
   /** Like the index of {@link #applied}, but it rises before any reader can see the entry. */
   long exposedIndex();
 

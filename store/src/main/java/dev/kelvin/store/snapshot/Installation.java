@@ -24,6 +24,7 @@ import dev.kelvin.store.rocks.RowBatch;
 import dev.kelvin.store.rocks.RowFormat;
 import dev.kelvin.store.rocks.StoreConfig;
 import dev.kelvin.store.rocks.StoreDirectory;
+import dev.kelvin.store.rocks.TermsRow;
 import dev.kelvin.store.scan.CachedDatabase;
 import dev.kelvin.store.scan.DatabaseSource;
 import java.io.IOException;
@@ -121,6 +122,7 @@ public final class Installation {
       }
       var users = AuthRow.decode(database.get(AuthRow.KEY)).replacing(old.auth());
       batch.put(AuthRow.KEY, users.encode());
+      batch.put(TermsRow.KEY, TermsRow.encode(old.terms(), old.meta().cluster().id()));
       batch.put(Alarms.ROW, new Alarms(old.alarms()).encode());
       if (request.getTimelineId() != 0 && request.getTimelineId() != copied.timelineId()) {
         // The watches of this cluster have followed another history.

@@ -40,7 +40,7 @@ public final class RevisionBump {
         directory,
         config,
         (meta, _) -> {
-          if (!Standbys.isPrimary(meta.journal()) && !meta.journal().getStandby().getRecovered()) {
+          if (!Standbys.hasOwnRevisions(meta.journal())) {
             return meta;
           }
           return revisions == AUTO ? skipped(meta, 0, nowMillis) : bumped(meta, revisions);

@@ -1,0 +1,128 @@
+package dev.kelvin.datadir;
+
+import dev.kelvin.amnesia.WitnessFile;
+import dev.kelvin.config.StorageSettings;
+import dev.kelvin.log.FileDisk;
+import dev.kelvin.proto.amnesia.Abstention;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Sets aside the data of a member whose history has lost against that of its cluster. The member
+ * keeps its identity, and goes on empty. Each folder is the data directory of a new cluster with
+ * one member, so that a person can read it. Only a person deletes it.
+ */
+@NullMarked
+public final class OtherHistories {
+  private static final String FOLDER = "set-aside-history-";
+
+  /** The folder has this name until the member has an empty log again. */
+  private static final String UNFINISHED = "set-aside-unfinished";
+
+  private static final String NOTE = "README";
+
+  private OtherHistories() {}
+
+  /**
+   * Says which revisions only a history has.
+   *
+   * @param sharedRevision 0 if it is not known
+   */
+  public static String contents(long sharedRevision, long lastRevision) {
+    if (sharedRevision == 0) {
+      return "only it has the last revisions up to " + lastRevision;
+    }
+    return sharedRevision < lastRevision
+        ? "only it has the revisions %s to %s".formatted(sharedRevision + 1, lastRevision)
+        : "the cluster has all its revisions, up to " + lastRevision;
+  }
+
+  /**
+   * Records the decision. {@link #finish} must follow, also after a crash.
+   *
+   * @param contents says which revisions only this history has
+   */
+  public static void begin(DataDirectory directory, Identity identity, String contents) {
+    var prepared = directory.path().resolve(UNFINISHED + ".next");
+    try {
+      DataDirectory.create(prepared);
+      write(prepared.resolve(NOTE), contents + "\n");
+      write(
+          prepared.resolve(DataDirectory.IDENTITY),
+          identity.recoveringTo(Ids.random(), 0).toText());
+      DataDirectory.sync(prepared);
+      move(prepared, directory.path().resolve(UNFINISHED));
+    } catch (IOException e) {
+      throw StartException.cannot("write into", prepared, e);
+    }
+  }
+
+  private static void write(Path file, String text) throws IOException {
+    Files.writeString(
+        file,
+        text,
+        StandardOpenOption.CREATE,
+        StandardOpenOption.TRUNCATE_EXISTING,
+        StandardOpenOption.WRITE,
+        StandardOpenOption.SYNC);
+  }
+
+  /** Does what {@link #begin} has decided, if anything. Each step can be repeated. */
+  public static void finish(DataDirectory directory, Identity identity, StorageSettings settings) {
+    var aside = directory.path().resolve(UNFINISHED);
+    if (Files.notExists(aside)) {
+      return;
+    }
+    try {
+      int number = 1;
+      while (Files.exists(directory.path().resolve(FOLDER + number))) {
+        number++;
+      }
+      for (var part : List.of(directory.raft(), directory.store())) {
+        var moved = aside.resolve(part.getFileName());
+        if (Files.notExists(moved, LinkOption.NOFOLLOW_LINKS)) {
+          move(part, moved);
+        }
+      }
+      LogLink.rename(aside.resolve(directory.raft().getFileName()), identity.incarnation());
+      Storage.makeRoom(directory, settings);
+      directory.clear(identity.incarnation());
+      Storage.follow(directory, settings);
+      try (var witnessFile = WitnessFile.open(new FileDisk(directory.raft()))) {
+        if (!witnessFile.abstain(Ids.random(), Abstention.Cause.OTHER_HISTORY)) {
+          throw new DiskFullException("no disk space in " + directory.raft());
+        }
+      }
+      move(aside, directory.path().resolve(FOLDER + number));
+    } catch (IOException e) {
+      throw StartException.cannot("set the data aside in", aside, e);
+    }
+  }
+
+  private static void move(Path from, Path to) throws IOException {
+    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    DataDirectory.sync(to.resolveSibling("."));
+    DataDirectory.sync(from.resolveSibling("."));
+  }
+
+  /** Returns one sentence for each history that a directory keeps. */
+  public static List<String> describe(DataDirectory directory) {
+    var found = new ArrayList<String>();
+    try (var folders = Files.newDirectoryStream(directory.path(), FOLDER + "*")) {
+      for (var folder : folders) {
+        var contents = PrivateFiles.read(folder, NOTE).orElse("its note is missing");
+        found.add("another history is kept in %s: %s".formatted(folder, contents.strip()));
+      }
+    } catch (IOException e) {
+      throw StartException.cannot("read", directory.path(), e);
+    }
+    return found.stream().sorted().toList();
+  }
+}
