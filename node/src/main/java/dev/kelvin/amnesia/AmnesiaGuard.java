@@ -253,15 +253,17 @@ public final class AmnesiaGuard {
             .mapToLong(other -> other.member)
             .findFirst()
             .orElse(0);
+    // Voters that are there take a moment to open their sessions.
+    boolean waits = !hasQuorum && now >= (long) CHECK_TIMEOUTS * config.electionTicks();
+    List<Long> absent = waits ? voters.without(_ -> true) : List.of();
     var abstaining =
         present.stream()
-            .filter(other -> !hasQuorum && other.abstains() && voters.ids().contains(other.member))
+            .filter(other -> !absent.isEmpty() && other.abstains() && voters.ids().contains(other.member))
             .map(other -> other.member)
             .toList();
-    boolean waits =
-        !hasQuorum && isChecked() && (abstains() || rival != 0 || !abstaining.isEmpty());
-    return new Standing(
-        witness.abstention(), rival, abstaining, waits ? voters.without(_ -> true) : List.of());
+    return abstains() || rival != 0 || !abstaining.isEmpty()
+        ? new Standing(witness.abstention(), rival, abstaining, absent)
+        : Standing.ORDINARY;
   }
 
   private void show(Standing next) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param abstention why it does not vote; empty if it does
  * @param rival a member with another history, while this one has no quorum; 0 for none
- * @param abstaining the other voters that abstain, while those that do not are no quorum
+ * @param abstaining the other voters that abstain, while the cluster waits for absent ones
  * @param absent the voters that it does not hear, while there is no quorum without them
  */
 @NullMarked
@@ -34,11 +34,11 @@ public record Standing(
     if (equals(ORDINARY)) {
       return "";
     }
-    var awaited =
+    var next =
         absent.isEmpty()
-            ? "it goes on by itself"
-            : "it waits for %s, which may have later writes".formatted(list(absent, names));
-    return cause(names) + "; " + awaited;
+            ? "it neither votes nor answers clients until it has caught up"
+            : "the cluster waits for %s, which may have later writes".formatted(list(absent, names));
+    return cause(names) + "; " + next;
   }
 
   private String cause(LongFunction<String> names) {
@@ -57,7 +57,7 @@ public record Standing(
                 })
         .orElseGet(
             () ->
-                "this member has no quorum, because the data of %s has gone back in time"
+                "the data of %s has gone back in time"
                     .formatted(list(abstaining, names)));
   }
 

@@ -69,6 +69,7 @@ final class Faults {
   private int weatherNumber;
   private int cutNumber;
   private boolean over;
+ private boolean held;
   private long pauseBetween = PAUSE_BETWEEN;
   private final Set<Kind> leftOut = EnumSet.noneOf(Kind.class);
 
@@ -88,8 +89,7 @@ final class Faults {
         .after(
             Seeds.around(random, pauseBetween),
             () -> {
-              if (!over) {
-                happen(draw());
+              if (!over) { if (!held) { happen(draw()); }
                 if (prefersThree && !leftOut.contains(Kind.REMOVE_MEMBER)) {
                   removeMember();
                 }
@@ -100,6 +100,13 @@ final class Faults {
 
   void pauseBetween(long meanMicros) {
     pauseBetween = meanMicros;
+  }
+
+  /** While they are held, no fault begins. Partitions end, because some last until the next one. */
+  void hold(boolean hold) {
+    held = hold;
+    world.whenElected(null);
+    world.network().mend();
   }
 
   void leaveOut(Kind... kinds) {

@@ -1,5 +1,7 @@
 package dev.kelvin.sim;
 
+import java.util.stream.Stream;
+import java.util.function.BooleanSupplier;
 import dev.kelvin.sim.Histories.Applied;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,12 +27,16 @@ final class Rewinds {
     LOST_VOTE
   }
 
+  private static final List<Kind> DECK =
+      Stream.concat(Stream.of(Kind.values()), Stream.of(Kind.SOME_DISKS, Kind.SOME_DISKS, Kind.ALL_DISKS)).toList();
+
   private final Simulation simulation;
   private final World world;
   private final Operator operator;
   private final RandomGenerator random;
   private Set<Applied> lost = Set.of();
   private int episodes;
+  private Faults faults;
 
   Rewinds(Simulation simulation, Operator operator) {
     this.simulation = simulation;
@@ -46,9 +52,9 @@ final class Rewinds {
   }
 
   void episode() {
-    var kind = Kind.values()[random.nextInt(Kind.values().length)];
+    var kind = DECK.get(random.nextInt(DECK.size()));
     world.trace().line("rewinds", "next: " + kind);
-    var faults = new Faults(world, operator, "faults " + ++episodes);
+    faults = new Faults(world, operator, "faults " + ++episodes);
     faults.leaveOut(Faults.Kind.EARLIER_RELEASE);
     // Among many faults, witnesses are seldom within reach.
     faults.pauseBetween(List.of(300, 1000, 3000).get(random.nextInt(3)) * Scheduler.MILLISECOND);
@@ -56,16 +62,16 @@ final class Rewinds {
     pass(SECOND);
     var oracle = new LossOracle(world, lost);
     switch (kind) {
-      case ONE_DISK -> oneDisk(faults, oracle);
+      case ONE_DISK -> oneDisk(oracle);
       case SOME_DISKS, ALL_DISKS -> {
-        keepMembers(faults);
+        keepMembers();
         int size = world.voters().size();
-        restore(copy(some(kind == Kind.ALL_DISKS ? size : 2 + random.nextInt(size - 2))), oracle);
+        restore(copy(some(kind == Kind.ALL_DISKS ? size : size - 1 - random.nextInt(size - 2))), oracle);
       }
-      case OLDER_LOG, LOST_SEGMENT -> shortenLog(kind, faults, oracle);
-      case LOST_VOTE -> loseVote(faults, oracle);
+      case OLDER_LOG, LOST_SEGMENT -> shortenLog(kind, oracle);
+      case LOST_VOTE -> loseVote(oracle);
     }
-    pass(4 * SECOND);
+    pass(5 * SECOND);
     faults.end();
     simulation.rest();
     world.oracle(null);
@@ -73,21 +79,20 @@ final class Rewinds {
   }
 
   /** Its copy can be older than changes of the members. */
-  private void oneDisk(Faults faults, LossOracle oracle) {
+  private void oneDisk(LossOracle oracle) {
     var node = some(1).getFirst();
     long member = node.member();
     var copies = copy(List.of(node));
-    keepMembers(faults);
+    keepMembers();
     if (node.member() == member) {
       restore(copies, oracle);
     }
   }
 
   /** A member that is gone for good would need a recovery. */
-  private void keepMembers(Faults faults) {
+  private void keepMembers() {
     faults.keepMembers();
-    simulation.until(
-        "members that all know",
+    await("members that all know",
         () ->
             operator.idle()
                 && world.voters().stream()
@@ -131,10 +136,10 @@ final class Rewinds {
     begin(oracle);
   }
 
-  private void shortenLog(Kind kind, Faults faults, LossOracle oracle) {
-    keepMembers(faults);
+  private void shortenLog(Kind kind, LossOracle oracle) {
+    keepMembers();
     var node = some(1).getFirst();
-    simulation.until("a witness record", () -> node.volume().witnessRecord().getSeenCount() > 0);
+    await("a witness record", () -> node.volume().witnessRecord().getSeenCount() > 0);
     var copy = copy(List.of(node)).get(node);
     node.kill("to lose the end of its log");
     if (kind == Kind.OLDER_LOG) {
@@ -148,9 +153,9 @@ final class Rewinds {
     begin(oracle);
   }
 
-  private void loseVote(Faults faults, LossOracle oracle) {
-    keepMembers(faults);
-    simulation.until("a leader", () -> world.leader() != null);
+  private void loseVote(LossOracle oracle) {
+    keepMembers();
+    await("a leader", () -> world.leader() != null);
     var leader = world.leader();
     var voters = new ArrayList<SimNode>();
     for (var node : world.machines()) {
@@ -179,12 +184,25 @@ final class Rewinds {
     world.oracle(oracle);
     world.invariants().allowForks();
     long spread = random.nextBoolean() ? 2 * SECOND : SECOND / 20;
+    boolean witnessesAreLate = random.nextInt(3) == 0;
     for (var node : world.machines()) {
-      if (random.nextInt(3) == 0) {
+      long delay = node.running() && witnessesAreLate ? 5 * SECOND : 0;
+      if (delay > 0 || random.nextInt(3) == 0) {
         node.kill("while others go back");
       }
-      world.scheduler().after(Seeds.around(random, spread), node::restart);
+      world.scheduler().after(delay + Seeds.around(random, spread), node::restart);
     }
+  }
+
+  /** A node that has lost its power late has nobody else to start it. */
+  private void await(String what, BooleanSupplier reached) {
+faults.hold(true);
+ simulation.until(what,
+        () -> {
+          world.machines().forEach(SimNode::restart);
+          return reached.getAsBoolean();
+ });
+ faults.hold(false);
   }
 
   private void pass(long mean) {
