@@ -2377,12 +2377,12 @@ spec:
                   clientCertificates:
                     description: 'What the certificates of clients mean. Optional,
                       which a new cluster has: a client needs a password, or a certificate
-                      whose common name is a user. Without authentication, or with
-                      members before 0.6.0, it is the same as User. User: each client
-                      needs a certificate, and its common name is a user. Required:
-                      each client needs one, and with auth a password, too. None:
-                      clients need only a password. Members always check each other''s
-                      certificates. A change causes a rolling update.'
+                      whose common name is a user. Without authentication, it is the
+                      same as User. User: each client needs a certificate, and its
+                      common name is a user. Required: each client needs one, and
+                      with auth a password, too. None: clients need only a password.
+                      Members always check each other''s certificates. A change causes
+                      a rolling update.'
                     enum:
                     - None
                     - Optional
@@ -2448,7 +2448,7 @@ spec:
                 - message: set tls.secretName or tls.issuerRef, not both
                   rule: self.?secretName.orValue('') == '' || !has(self.issuerRef)
               version:
-                description: Version of Kelvin, 0.5.0 or later. It is the tag of the
+                description: Version of Kelvin, 0.6.0 or later. It is the tag of the
                   operator's default image. If neither version nor image is set, the
                   members have the version of the operator. A change causes a rolling
                   update, one pod at a time, the leader last.

@@ -25,8 +25,8 @@ waitJob:
 replicas: 3
 
 # Set at most one of these. Without them, the members have the version of the operator.
-# version: 0.5.0
-# image: registry.example.org/kelvin/node:0.5.0
+# version: 0.6.0
+# image: registry.example.org/kelvin/node:0.6.0
 
 storage:
   size: 10Gi

@@ -18,7 +18,6 @@ import dev.kelvin.store.HoldReport;
 import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Member;
 import dev.kelvin.store.model.Standbys;
-import dev.kelvin.store.snapshot.RevisionBump;
 import dev.kelvin.trace.ClientCounts;
 import dev.kelvin.transport.ClientDrain;
 import java.io.IOException;
@@ -101,7 +100,6 @@ public final class StatusReport {
             .setRestored(config.restoration().isPresent())
             .setRestoredDigest(restoredDigest)
             .setCertificates(config.peerTls().digest())
-            .setMaxRecoveryBump(RevisionBump.MAX)
             .setDamage(node.damage())
             .setDrain(ClientDrain.PROCESS.state())
             .setDiskReserveBytes(config.storage().reserve().baseBytes())

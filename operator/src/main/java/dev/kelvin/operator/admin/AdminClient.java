@@ -1,8 +1,6 @@
 package dev.kelvin.operator.admin;
 
 import com.google.common.util.concurrent.ListenableFuture;
-import dev.kelvin.format.Feature;
-import dev.kelvin.format.RevisionClock;
 import dev.kelvin.proto.care.BootstrapRequest;
 import dev.kelvin.proto.care.CareGrpc;
 import dev.kelvin.proto.care.CareGrpc.CareBlockingStub;
@@ -126,26 +124,7 @@ public final class AdminClient implements AutoCloseable {
             .setIncarnation(incarnation)
             .setRootPassword(rootPassword);
     from.ifPresent(request::setSnapshot);
-    call(
-        node,
-        stub -> {
-          if (from.isPresent() && !from.get().hasBumpRevision()) {
-            defaultBump(stub.status(StatusRequest.getDefaultInstance()))
-                .ifPresent(
-                    bump ->
-                        request.getSnapshotBuilder().setBumpRevision(bump).setMarkCompacted(true));
-          }
-          return stub.bootstrap(request.build());
-        });
-  }
-
-  /**
-   * A member that {@code spec.version} keeps at an earlier release skips only what it is told to.
-   */
-  private static Optional<Long> defaultBump(StatusResponse node) {
-    return node.getFormat() < Feature.SKIPPED_REVISIONS.commandVersion()
-        ? Optional.of(RevisionClock.nextRevision(0, System.currentTimeMillis()))
-        : Optional.empty();
+    call(node, stub -> stub.bootstrap(request.build()));
   }
 
   /**
@@ -240,18 +219,13 @@ public final class AdminClient implements AutoCloseable {
   public void recover(
       AdminAddress node, long member, long cluster, long newCluster, Optional<Long> bump)
       throws AdminException {
-    call(
-        node,
-        stub -> {
-          var status = stub.status(StatusRequest.getDefaultInstance());
-          var request =
-              RecoverRequest.newBuilder()
-                  .setMemberId(member)
-                  .setClusterId(cluster)
-                  .setNewClusterId(newCluster);
-          bump.or(() -> defaultBump(status)).ifPresent(request::setBumpRevision);
-          return stub.recover(request.build());
-        });
+    var request =
+        RecoverRequest.newBuilder()
+            .setMemberId(member)
+            .setClusterId(cluster)
+            .setNewClusterId(newCluster);
+    bump.ifPresent(request::setBumpRevision);
+    call(node, stub -> stub.recover(request.build()));
   }
 
   /**

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  */
 final class UpgradeGate {
   /** The images of releases before the last one. */
-  private static final Pattern OLD_RELEASE = Pattern.compile(":0\\.[1-4]\\.[^/]*$");
+  private static final Pattern OLD_RELEASE = Pattern.compile(":0\\.[1-5]\\.[^/]*$");
 
   private final Upgrades upgrades;
   private final String version;

@@ -108,7 +108,6 @@ public final class BackupTasks {
     return job;
   }
 
-  /** The restore runs in the image of the members, and earlier versions ignore these variables. */
   static TaskCommand restore(Effective effective, FromBackup from) {
     return command("restore", Objects.requireNonNull(from.target()))
         .option("at", from.at())
@@ -118,9 +117,9 @@ public final class BackupTasks {
         .emptyDirectory(Names.SNAPSHOT, Names.SNAPSHOT_PATH)
         .option("output", Names.RESTORED_PATH)
         // Kubernetes can run an init container again.
-        .flagVariable("KELVIN_RESTORE_OVERWRITE", true)
-        .flagVariable("KELVIN_RESTORE_ONCE", from.pinned() && effective.restoresOwnBackups())
-        .flagVariable("KELVIN_RESTORE_COPY", !effective.restoresOwnBackups())
+        .option("overwrite", true)
+        .option("once", (from.pinned() && effective.restoresOwnBackups()) ? true : null)
+        .option("copy", effective.restoresOwnBackups() ? null : true)
         .option("result-file", RESULT);
   }
 

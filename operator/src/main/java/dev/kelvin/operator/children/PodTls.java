@@ -79,7 +79,6 @@ public final class PodTls {
         variables.put("KELVIN_" + port + "TRUSTED_CA_FILE", PATH + "/ca.crt");
       }
       switch (clients) {
-        // Versions without this option ask every client for a certificate.
         case Optional -> variables.put("OPTIONAL_KELVIN_CLIENT_CERT_OPTIONAL", "true");
         case User -> {}
         case Required -> variables.put(NAMES_USERS, "false");

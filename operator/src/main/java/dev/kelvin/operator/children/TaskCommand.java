@@ -72,14 +72,6 @@ final class TaskCommand {
     return option(option, "/etc/" + name + "/" + key);
   }
 
-  /** Sets a flag by its variable, if it is on. */
-  TaskCommand flagVariable(String name, boolean on) {
-    if (on) {
-      container.addNewEnv().withName(name).withValue("true").endEnv();
-    }
-    return this;
-  }
-
   /** Adds a variable from a Secret, unless no Secret is named. */
   TaskCommand variable(String name, @Nullable String secret, String key) {
     if (secret != null) {

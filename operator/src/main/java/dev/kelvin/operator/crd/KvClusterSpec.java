@@ -69,7 +69,7 @@ public record KvClusterSpec(
                 "replicas must be 1, 3, 5 or 7: an even number bears no more failures than one less, and more than 7 only cost")
         Integer replicas,
     @JsonPropertyDescription(
-            "Version of Kelvin, 0.5.0 or later. It is the tag of the operator's default image. If neither version nor image is set, the members have the version of the operator. A change causes a rolling update, one pod at a time, the leader last.")
+            "Version of Kelvin, 0.6.0 or later. It is the tag of the operator's default image. If neither version nor image is set, the members have the version of the operator. A change causes a rolling update, one pod at a time, the leader last.")
         @Size(min = 1, max = 64)
         @Pattern("^[A-Za-z0-9_][-A-Za-z0-9_.]*$")
         String version,

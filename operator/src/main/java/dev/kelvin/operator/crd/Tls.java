@@ -32,7 +32,7 @@ public record Tls(
         @Size(max = 64)
         List<@Pattern(HOST) String> extraNames,
     @JsonPropertyDescription(
-            "What the certificates of clients mean. Optional, which a new cluster has: a client needs a password, or a certificate whose common name is a user. Without authentication, or with members before 0.6.0, it is the same as User. User: each client needs a certificate, and its common name is a user. Required: each client needs one, and with auth a password, too. None: clients need only a password. Members always check each other's certificates. A change causes a rolling update.")
+            "What the certificates of clients mean. Optional, which a new cluster has: a client needs a password, or a certificate whose common name is a user. Without authentication, it is the same as User. User: each client needs a certificate, and its common name is a user. Required: each client needs one, and with auth a password, too. None: clients need only a password. Members always check each other's certificates. A change causes a rolling update.")
         ClientCertificates clientCertificates) {
   /** The names are those in the spec. */
   public enum ClientCertificates {

@@ -17,14 +17,14 @@ final class Draining {
     if (!(step instanceof Step.Remove(_, long member, int ordinal, _))) {
       return step;
     }
-    var drain =
+    boolean hasClients =
         view.facts()
             .pod(ordinal)
             .flatMap(Pod::node)
             .filter(node -> node.member() == member && node.state() == NodeStatus.State.VOTER)
-            .map(NodeStatus::drain)
-            .orElse(NodeStatus.Drain.IMPOSSIBLE);
-    if (drain == NodeStatus.Drain.IMPOSSIBLE || drain == NodeStatus.Drain.DONE) {
+            .filter(node -> node.drain() != NodeStatus.Drain.DONE)
+            .isPresent();
+    if (!hasClients) {
       return step;
     }
     // One at a time, so that the clients have somewhere to go.

@@ -12,7 +12,6 @@ import org.jspecify.annotations.NullMarked;
 final class NewAddresses {
   private NewAddresses() {}
 
-  /** Members of 0.5.0 ignore the step, so it may only take the place of a wait. */
   static Optional<Step> introduce(View view) {
     var pods =
         view.facts().pods().stream()

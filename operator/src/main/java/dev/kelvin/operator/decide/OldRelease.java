@@ -30,10 +30,10 @@ final class OldRelease implements Concern {
     }
     return View.wait(
         REASON,
-        "%s runs a release before 0.5.0, which cannot be upgraded pod by pod: %s",
+        "%s runs a release before 0.6.0, which cannot be upgraded pod by pod: %s",
         view.pod(old.get().ordinal()),
         view.wanted().ephemeral()
-            ? "upgrade it with the operator of 0.5.0 first, or restore a snapshot into a new cluster"
+            ? "upgrade it with the operator of 0.6.0 first, or restore a snapshot into a new cluster"
             : "take a snapshot, remove an earlier spec.version or spec.image, set spec.hibernate to true, and to false when the cluster sleeps");
   }
 }

@@ -81,8 +81,6 @@ public record NodeStatus(
 
   /** Whether the node sends its clients away. Its pod is not ready meanwhile. */
   public enum Drain {
-    /** Before 0.6.0. */
-    IMPOSSIBLE,
     NONE,
     BEGUN,
     DONE

@@ -63,8 +63,7 @@ public final class Nodes {
         migration(status),
         standby(status),
         switch (status.getDrain()) {
-          case CANNOT_DRAIN, UNRECOGNIZED -> NodeStatus.Drain.IMPOSSIBLE;
-          case SERVING -> NodeStatus.Drain.NONE;
+          case SERVING, DRAIN_UNKNOWN, UNRECOGNIZED -> NodeStatus.Drain.NONE;
           case DRAINING -> NodeStatus.Drain.BEGUN;
           case DRAINED -> NodeStatus.Drain.DONE;
         });

@@ -1,11 +1,11 @@
 package dev.kelvin.operator.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
-import dev.kelvin.format.RevisionClock;
 import dev.kelvin.operator.certificates.OwnAuthority;
 import dev.kelvin.operator.children.Names;
 import dev.kelvin.proto.care.BootstrapRequest;
@@ -198,7 +198,6 @@ class AdminClientTest {
                 .setRouting(Routing.newBuilder().setClusterId(7))
                 .build(),
             SetAsideRequest.newBuilder().setMemberId(14).build(),
-            StatusRequest.getDefaultInstance(),
             RecoverRequest.newBuilder()
                 .setMemberId(15)
                 .setClusterId(7)
@@ -217,13 +216,12 @@ class AdminClientTest {
   }
 
   @Test
-  void aNodeOfAnEarlierReleaseIsToldToSkipRevisions() throws Exception {
+  void aNodeChoosesTheRevisionsToSkipUnlessItIsTold() throws Exception {
     client.bootstrap(address, 7, 1000, Optional.of(Snapshot.getDefaultInstance()), "");
     client.recover(address, 15, 7, 8, Optional.empty());
 
-    var snapshot = ((BootstrapRequest) node.asked.get(1)).getSnapshot();
-    assertTrue(snapshot.getBumpRevision() >= RevisionClock.MIN_SKIP && snapshot.getMarkCompacted());
-    assertTrue(((RecoverRequest) node.asked.get(3)).getBumpRevision() >= RevisionClock.MIN_SKIP);
+    assertFalse(((BootstrapRequest) node.asked.get(0)).getSnapshot().hasBumpRevision());
+    assertFalse(((RecoverRequest) node.asked.get(1)).hasBumpRevision());
   }
 
   @Test

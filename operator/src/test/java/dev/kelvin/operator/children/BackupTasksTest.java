@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.operator.crd.FromBackup;
-import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import java.util.List;
@@ -131,12 +130,12 @@ class BackupTasksTest {
             Built.cluster(
                 "{backup: {target: {claimName: b}}, bootstrap: {fromBackup: %s}}"
                     .formatted(fromBackup)));
-    var variables =
+    var arguments =
         BackupTasks.restore(effective, effective.fromBackup().orElseThrow())
             .container("c", "i", effective)
-            .getEnv();
-    assertEquals(once, variables.contains(new EnvVar("KELVIN_RESTORE_ONCE", "true", null)));
-    assertTrue(variables.contains(new EnvVar("KELVIN_RESTORE_OVERWRITE", "true", null)));
+            .getArgs();
+    assertEquals(once, arguments.contains("--once=true"));
+    assertTrue(arguments.contains("--overwrite=true"));
   }
 
   @Test

@@ -63,7 +63,7 @@ final class Given {
     String refusal = "";
     boolean shortOfSpace;
     boolean fillsUp;
-    NodeStatus.Drain drain = NodeStatus.Drain.IMPOSSIBLE;
+    NodeStatus.Drain drain = NodeStatus.Drain.NONE;
     NodeStatus.Disk disk = NodeStatus.Disk.UNKNOWN;
 
     private APod(int ordinal) {
@@ -151,6 +151,10 @@ final class Given {
   Auth auth = Auth.NONE;
   Optional<Auth.Managed> managed = Optional.empty();
   int format = Feature.OLDEST_COMMAND_VERSION;
+
+  /** Whether a decision is the one after the drain that precedes a removal. */
+  boolean drainsAtOnce = true;
+
   Backups backups = Backups.NONE;
   Migration.Phase phase = Migration.Phase.NONE;
   Optional<Migration> migration = Optional.empty();
@@ -405,7 +409,14 @@ final class Given {
   }
 
   Decision decision() {
-    return Decide.decide(facts(), NOW);
+    var decision = Decide.decide(facts(), NOW);
+    if (!drainsAtOnce || !(decision.step() instanceof Step.Drain(int ordinal, _))) {
+      return decision;
+    }
+    pod(ordinal).drain = NodeStatus.Drain.DONE;
+    decision = Decide.decide(facts(), NOW);
+    pod(ordinal).drain = NodeStatus.Drain.NONE;
+    return decision;
   }
 
   Step step() {

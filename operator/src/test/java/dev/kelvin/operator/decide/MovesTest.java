@@ -80,7 +80,7 @@ class MovesTest {
   @Test
   void aMemberSendsItsClientsAwayBeforeItIsRemovedAndOnlyOneAtATime() {
     var given = tried(3);
-    given.pods.values().forEach(pod -> pod.drain = NodeStatus.Drain.NONE);
+    given.drainsAtOnce = false;
     assertEquals(new Step.Drain(2, 102), given.step());
 
     given.pod(2).drain = NodeStatus.Drain.BEGUN;

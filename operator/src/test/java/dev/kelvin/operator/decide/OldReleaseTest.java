@@ -20,7 +20,7 @@ class OldReleaseTest {
     assertTrue(given.condition(Condition.Type.STALLED).message().contains("spec.hibernate"));
 
     given.ephemeral = true;
-    assertTrue(given.condition(Condition.Type.STALLED).message().contains("operator of 0.5.0"));
+    assertTrue(given.condition(Condition.Type.STALLED).message().contains("operator of 0.6.0"));
 
     given.ephemeral = false;
     given.hibernate = true;
