@@ -33,7 +33,7 @@ const Activity = ({ score }) =>
     pending
       ? html`<${Loading} text="Measuring…" />`
       : html`
-        ${missingMembers.length > 0 && html`<${Notice} level="warning" title="The clients of ${missingMembers.join(", ")} are missing">Such a member does not answer, or has an earlier release.<//>`}
+        ${missingMembers.length > 0 && html`<${Notice} level="warning" title="The clients of ${missingMembers.join(", ")} are missing">Such a member does not answer.<//>`}
         <${Facts} facts=${{
           "Requests a second": number(total.requests),
           "Received a second": size(total.receivedBytes),

@@ -203,7 +203,7 @@ public record ApiError(int code, String text) {
           "this works when the upgrade of the cluster is finished; kelvin admin status names the members that hold it up");
   public static final ApiError RELEASE_TOO_OLD =
       failedPrecondition(
-          "a member before 0.5.0 cannot run beside this release; start each member with 0.5.0 first, also one that has this release already; or save a snapshot, stop all, and start them with this release");
+          "a member before 0.6.0 cannot run beside this release; upgrade it to 0.6.0 first; or save a snapshot, stop all, and start them with this release");
   public static final ApiError FORMAT_TOO_NEW =
       failedPrecondition(
           "this cluster has a format that the release of the node cannot read; start a later one");

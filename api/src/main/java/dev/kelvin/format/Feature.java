@@ -23,8 +23,6 @@ public enum Feature {
   STANDBY(4, 8, 16),
   /** A store has them from its first restore, recovery or failover on. */
   SKIPPED_REVISIONS(1, 9, 32),
-  /** Members prove to each other that they are members. */
-  PEER_PROOFS(1, 9, 0),
   /** A cluster knows the record that says who is primary, and takes events in parts. */
   PRIMARY_RECORD(1, 9, 32),
   /** Members notice disks that went back, and a running cluster can skip revisions. */
@@ -37,7 +35,7 @@ public enum Feature {
   public static final int NEWEST_COMMAND_VERSION = all(Feature::commandVersion).max().orElseThrow();
 
   /** What a member of the last release announces. Older ones cannot run beside this release. */
-  public static final int OLDEST_COMMAND_VERSION = STANDBY.commandVersion;
+  public static final int OLDEST_COMMAND_VERSION = PRIMARY_RECORD.commandVersion;
 
   /** What all features together add to the format of a store. */
   public static final int ALL_STORE_FLAGS = all(Feature::storeFlag).distinct().sum();

@@ -99,7 +99,7 @@ record Cluster(Kubectl kubectl, Tree resource) {
     return resource.number("status.observedGeneration") >= resource.number("metadata.generation");
   }
 
-  /** Whether no operator has confirmed the status for too long. Those before 0.5.0 never do. */
+  /** Whether no operator has confirmed the status for too long. */
   boolean isStale() {
     var confirmed = resource.text("status.confirmedAt");
     return !confirmed.isEmpty()

@@ -20,7 +20,6 @@ import dev.kelvin.proto.care.RecoverRequest;
 import dev.kelvin.proto.care.SkipRevisionsCommand;
 import dev.kelvin.proto.standby.Demotion;
 import dev.kelvin.proto.standby.StandbyCommand;
-import dev.kelvin.store.command.CommandCodec;
 import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.model.Member;
 import dev.kelvin.store.model.MemberChange;
@@ -126,7 +125,7 @@ public final class NodeAdmin implements AdminService.Life {
         Demotion.newBuilder()
             .setIfBackedUp(true)
             .setIfNew(true)
-            .setEndsRecord(CommandCodec.endsRecord(group.store().journal(), node.cluster()))
+            .setEndsRecord(group.store().journal().getStandby().hasRecord())
             .setTimeMillis(System.currentTimeMillis());
     if (!request.getRootPassword().isEmpty()) {
       var hash = Base64.getDecoder().decode(hash(request.getRootPassword()));

@@ -47,7 +47,7 @@ final class FormatUpgrade {
                   refusal ->
                       refusal.ifPresentOrElse(
                           why -> LOG.debugf("the data is not upgraded yet: %s", why.text()),
-                          () -> LOG.info("the data is upgraded: it needs 0.5.0 or later now")));
+                          () -> LOG.info("the data is upgraded")));
     }
   }
 }

@@ -64,12 +64,6 @@ public final class MemberRegistration {
     this.shouldGiveWay = shouldGiveWay;
   }
 
-  /** Whether all members that were started have a feature. */
-  public static boolean allHave(ClusterState cluster, Feature feature) {
-    return cluster.members().stream()
-        .allMatch(m -> m.incarnation() == 0 || m.format() >= feature.commandVersion());
-  }
-
   /** Whether the cluster has listed this member as it is, at some time since the start. */
   public boolean isRegistered() {
     return registered;

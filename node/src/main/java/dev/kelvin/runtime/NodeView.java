@@ -13,7 +13,6 @@ import dev.kelvin.error.ApiError;
 import dev.kelvin.error.FileErrors;
 import dev.kelvin.format.Feature;
 import dev.kelvin.group.RaftGroup;
-import dev.kelvin.membership.MemberRegistration;
 import dev.kelvin.membership.NodeState;
 import dev.kelvin.membership.Reconfiguration;
 import dev.kelvin.peer.PeerCredentials;
@@ -164,16 +163,15 @@ abstract class NodeView implements Node, ManagedNode {
         && (config.guards().clients() != Clients.ANYBODY || users().enabled());
   }
 
-  /** Whether a running member tells members from strangers, which all members must be able to. */
+  /** Whether a running member tells members from strangers. */
   boolean guardsPeers() {
     if (group().isEmpty()) {
       return false;
     }
-    var cluster = cluster();
     // A new member passes through the cluster's past, in which it was open.
-    return cluster.member(memberId()).filter(self -> self.incarnation() != 0).isPresent()
+    return cluster().member(memberId()).filter(self -> self.incarnation() != 0).isPresent()
             && !isRefilled()
-        ? isClosed() && MemberRegistration.allHave(cluster, Feature.PEER_PROOFS)
+        ? isClosed()
         : joinedGuarded && !config.guards().peerOpen();
   }
 

@@ -5,7 +5,6 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.kelvin.datadir.Ids;
 import dev.kelvin.error.ApiError;
-import dev.kelvin.format.Feature;
 import dev.kelvin.format.RevisionClock;
 import dev.kelvin.proto.history.HistoryStatus;
 import dev.kelvin.proto.history.JournalRecord;
@@ -26,7 +25,6 @@ import dev.kelvin.runtime.Node;
 import dev.kelvin.server.call.Exchange;
 import dev.kelvin.server.check.LeaseQuota;
 import dev.kelvin.store.Reader;
-import dev.kelvin.store.command.CommandCodec;
 import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.command.Payloads;
 import dev.kelvin.store.model.Effort;
@@ -93,7 +91,7 @@ public final class StandbyRequests {
   public void demote(Demotion request, Exchange exchange) {
     boolean endsRecord =
         node.member()
-            .filter(member -> CommandCodec.endsRecord(member.reader().journal(), node.cluster()))
+            .filter(member -> member.reader().journal().getStandby().hasRecord())
             .isPresent();
     var settled =
         Demotion.newBuilder()
@@ -115,14 +113,10 @@ public final class StandbyRequests {
       return;
     }
     long nowMillis = System.currentTimeMillis();
-    int version = Feature.SKIPPED_REVISIONS.commandVersion();
-    // A failover must not wait for the upgrade of the last member.
     long nextRevision =
         node.member()
             .map(LocalMember::reader)
-            .filter(
-                reader ->
-                    request.getForce() && CommandCodec.refusal(version, node.cluster()) == null)
+            .filter(_ -> request.getForce())
             .map(reader -> RevisionClock.nextRevision(reader.revision(), nowMillis))
             .orElse(0L);
     var settled =
@@ -151,9 +145,7 @@ public final class StandbyRequests {
   }
 
   public void install(InstallRequest request, Exchange exchange) {
-    boolean extended =
-        CommandCodec.refusal(Feature.SKIPPED_REVISIONS.commandVersion(), node.cluster()) == null;
-    var settled = request.toBuilder().setExtended(extended).build();
+    var settled = request.toBuilder().setExtended(true).build();
     whenAllowed(settled, exchange, _ -> propose(CommandKind.INSTALL, settled, null, exchange));
   }
 

@@ -67,7 +67,7 @@ public record Takeover(RecordWatch watch, Site site) {
     if (state.getHandoverMillis() == 0) {
       throw new BackupException(
           Reason.NOT_DEMOTED,
-          "the demoted primary does not know this destination as its home yet; see that it and its kelvin backup run have 0.6.0 or later, and work");
+          "the demoted primary does not know this destination as its home yet; see that it and its kelvin backup run work");
     }
     if (!state.getRecord().equals(read.last())
         || read.last().getTimelineId() != standby.timelineId()) {

@@ -70,7 +70,7 @@ public final class Top {
       session.say(
           "without the clients of "
               + String.join(", ", response.getMissingMembersList())
-              + ": no answer, or an earlier release");
+              + ": no answer");
     }
     return Exit.OK;
   }

@@ -292,7 +292,7 @@ public final class Session implements AutoCloseable {
       if (e.code() == ServerException.UNIMPLEMENTED) {
         throw new FailedException(
             Exit.FAILURE,
-            client().endpoint() + " cannot " + lack + "; this needs Kelvin 0.5.0 or later");
+            client().endpoint() + " cannot " + lack + "; this needs Kelvin 0.6.0 or later");
       }
       throw e;
     }

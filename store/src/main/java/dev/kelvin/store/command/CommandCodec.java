@@ -249,12 +249,6 @@ public final class CommandCodec {
     return null;
   }
 
-  /** Whether a demotion can end the record of a cluster. */
-  public static boolean endsRecord(JournalState journal, ClusterState cluster) {
-    return journal.getStandby().hasRecord()
-        && refusal(Feature.PRIMARY_RECORD.commandVersion(), cluster) == null;
-  }
-
   /** Returns the refusal of a node that reads entries up to a format version; or null. */
   public static ApiError admission(int version, AuthState users, JournalState journal) {
     if (users.used() && version < Feature.USERS.commandVersion()) {

@@ -101,7 +101,7 @@ public final class Installation {
         var content = ByteSource.concat(parts(rows)).openStream()) {
       var header = SnapshotFile.extract(content, request.getSizeBytes(), Path.of(path)).header();
       if (header.storeFormat() > Feature.SKIPPED_REVISIONS.storeFlag() && !request.getExtended()) {
-        // A member of the last release cannot read it, and all members must decide alike.
+        // Such an entry of an older log was refused when it was new, and must be refused again.
         return Optional.empty();
       }
     } catch (BadSnapshotFileException e) {
