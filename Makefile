@@ -89,7 +89,7 @@ test-packages: jdk ## installs the archive and the Debian package in containers 
 	$(E2E_TESTS) -Dit.test=PackagesIT
 
 last-release: jdk
-	@JAVA_HOME="$(JDK)" scripts/released 39d6f011
+	@JAVA_HOME="$(JDK)" scripts/released 903562b5
 
 compatibility: jdk ## upgrades a cluster of the last release to this build, and takes the upgrade back
 	$(BUILD) -pl integration -am

@@ -17,7 +17,7 @@ class OldOperatorIT {
   @Test
   void aClusterKeepsItsPodsUntilAHibernationUpgradesIt() {
     assumeFalse(Kubernetes.given(), "copies the images of a release into K3s");
-    UpgradeIT.installRelease("6941ef5d", "0.4.0-SNAPSHOT");
+    UpgradeIT.installRelease("39d6f011", "0.5.0-SNAPSHOT");
     demo.applyWithDefaults(
         "{replicas: 3, storage: {size: 1Gi}, resources: {requests: {cpu: 100m}}}");
     demo.awaitSettled(3);
@@ -34,5 +34,11 @@ class OldOperatorIT {
     demo.awaitSettled(3);
     assertEquals(Project.version(), demo.field("version"));
     assertEquals("k\nv\n", demo.etcdctl("get k"));
+    // It does not get the defaults of new clusters.
+    demo.awaitSaid("AtRisk", "OpenByOmission", "demo-app");
+    assertEquals(
+        "",
+        SCENARIO.kubectl(
+            "get pod demo-0 --output jsonpath={.spec.containers[0].resources.limits}"));
   }
 }

@@ -15,10 +15,10 @@ import org.junit.jupiter.api.parallel.Isolated;
 class UpgradeIT {
   @RegisterExtension static final Scenario SCENARIO = new Scenario();
 
-  private static final String RELEASE_COMMIT = "39d6f011";
+  private static final String RELEASE_COMMIT = "903562b5";
 
   /** What that release calls itself. */
-  private static final String RELEASE_TAG = "0.5.0-SNAPSHOT";
+  private static final String RELEASE_TAG = "0.6.0-SNAPSHOT";
 
   /**
    * Without its Job, Helm does not wait for one cluster after the other. Without a share of the
@@ -40,7 +40,10 @@ class UpgradeIT {
     var released = installRelease(RELEASE_COMMIT, RELEASE_TAG) + "/charts/kelvin-cluster";
     SCENARIO.claim("backups");
     helm("demo", released, BACKUP + ",tls.enabled=true,auth.enabled=true");
-    helm("pinned", released, "replicas=1,version=" + RELEASE_TAG);
+    helm(
+        "pinned",
+        released,
+        "replicas=1,tls.enabled=false,auth.enabled=false,version=" + RELEASE_TAG);
 
     demo.awaitSettled(3);
     pinned.awaitSettled(1);
@@ -66,9 +69,9 @@ class UpgradeIT {
     anOpenClusterStaysOpenAndSaysSo();
     theBackupGoesOnWithoutAGap(root);
     assertEquals(
-        "",
+        "1Gi",
         SCENARIO.kubectl(
-            "get pod demo-0 --output jsonpath={.spec.containers[0].resources.limits}"));
+            "get pod demo-0 --output jsonpath={.spec.containers[0].resources.limits.memory}"));
   }
 
   private void helm(String release, String chart, String values) {
@@ -84,7 +87,7 @@ class UpgradeIT {
     assertEquals("", SCENARIO.kubectl("get kv demo --output jsonpath={.spec.tls}{.spec.auth}"));
     assertEquals("TLS+Auth", demo.field("security"));
     assertEquals(pods, demo.pods());
-    assertEquals("[kelvin-operator, root]", demo.field("auth.users"));
+    assertEquals("[app, kelvin-operator, root]", demo.field("auth.users"));
   }
 
   private void anOpenClusterStaysOpenAndSaysSo() {

@@ -13,6 +13,7 @@ import dev.kelvin.checker.client.TokenHeader;
 import dev.kelvin.checker.process.FreePorts;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.checker.process.Place;
+import dev.kelvin.checker.process.Poll;
 import dev.kelvin.format.Feature;
 import dev.kelvin.peer.PeerCredentials;
 import dev.kelvin.proto.care.StatusRequest;
@@ -53,7 +54,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * What each release stored, opened by this build: three members of one cluster (the first was
- * stopped, the others killed), its snapshots, and what that release answered for them.
+ * stopped, the others killed), its snapshots, and what that release answered for them. From
+ * 903562b5 on, there is also a killed single member that was restored from the snapshot.
  */
 @Tag("beside-others")
 @ParameterizedClass
@@ -62,7 +64,8 @@ import org.junit.jupiter.params.provider.CsvSource;
   "577604eb, true, 1, snapshot.db",
   "4eead354, true, 2, snapshot.db snapshot-etcd.db",
   "6941ef5d, true, 3, snapshot.db snapshot-etcd.db",
-  "39d6f011, true, 4, snapshot.db snapshot-etcd.db"
+  "39d6f011, true, 4, snapshot.db snapshot-etcd.db",
+  "903562b5, true, 4, snapshot.db snapshot-etcd.db"
 })
 @Tag("slow")
 class ReleasedDataIT {
@@ -123,11 +126,15 @@ class ReleasedDataIT {
                     "--node=" + nodes.getLast().peerAddress(),
                     "--user=root:second-root");
         assertEquals(
-            clusterFormat < Feature.NEWEST_CLUSTER_FORMAT,
+            !release.equals(Releases.LAST),
             status.contains(
                 "(%s): start it with this release".formatted(members.getMembers(0).getName())),
             status);
-        nodes.getFirst().start();
+        if (Feature.JOURNAL.isIn(clusterFormat)) {
+          nodes.getFirst().start();
+        } else {
+          aBackupHasOnlySnapshotsUntil(nodes.getFirst()::start, nodes.getLast());
+        }
         for (var node : nodes) {
           holdsEverything(node.awaitReady(), Feature.NEWEST_CLUSTER_FORMAT);
           holdsAuthors(node);
@@ -151,6 +158,51 @@ class ReleasedDataIT {
     }
   }
 
+  private void aBackupHasOnlySnapshotsUntil(Runnable upgrade, NodeProcess node) throws Exception {
+    var kelvin = KelvinCommand.of(node);
+    var backups = "file://" + Files.createDirectory(dir.resolve("backups"));
+    var run = new ArrayList<>(List.of("backup", "run", backups));
+    if (withUsers) {
+      run.add("--user=root:second-root");
+    }
+    var log = dir.resolve("agent.log");
+    var command = kelvin.process(run.toArray(String[]::new)).redirectErrorStream(true);
+    var agent = command.redirectOutput(log.toFile()).start();
+    try {
+      awaitSaid(log, "only snapshots");
+      upgrade.run();
+      awaitSaid(log, "snapshots and changes");
+    } finally {
+      agent.destroy();
+    }
+    assertEquals(0, agent.waitFor());
+    assertEquals(0, kelvin.run("backup", "verify", backups).exit());
+  }
+
+  private static void awaitSaid(Path log, String text) {
+    Poll.until(() -> text, Duration.ofMinutes(1), () -> Files.readString(log).contains(text));
+  }
+
+  private void keepsTheHistoryBeforeSkippedRevisions() throws Exception {
+    long restored = revisionOf("now.json");
+    long revision = revisionOf("skipped.json");
+    try (var node = new NodeProcess(dir, "skipped")) {
+      node.start().awaitReady();
+      assertEquals(expectedKeys("skipped.json"), keys(node, 0));
+      assertEquals(expectedKeys("now.json"), keys(node, restored));
+      long earlier = json("facts.json").getAsJsonObject().get("at").getAsLong();
+      assertEquals(expectedKeys("at.json"), keys(node, earlier));
+      assertRefused(
+          "etcdserver: mvcc: required revision has been compacted", () -> keys(node, restored + 1));
+      var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("app/written")).build();
+      assertEquals(revision + 1, as("app", node.kv()).put(put).getHeader().getRevision());
+    }
+  }
+
+  private long revisionOf(String file) throws IOException {
+    return parse(json(file), RangeResponse.newBuilder()).getHeader().getRevision();
+  }
+
   @Test
   void aClusterIsFoundedFromEachSnapshot() throws Exception {
     for (var snapshot : snapshots.split(" ")) {
@@ -162,6 +214,9 @@ class ReleasedDataIT {
         }
         takesTheExport(node);
       }
+    }
+    if (Files.exists(dir.resolve("skipped"))) {
+      keepsTheHistoryBeforeSkippedRevisions();
     }
   }
 

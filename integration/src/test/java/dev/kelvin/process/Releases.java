@@ -10,8 +10,8 @@ import java.util.List;
 
 /** The programs of releases, built from their commits. */
 final class Releases {
-  static final String LAST = "39d6f011";
-  static final String BEFORE_LAST = "6941ef5d";
+  static final String LAST = "903562b5";
+  static final String BEFORE_LAST = "39d6f011";
 
   private Releases() {}
 

@@ -7,9 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
-import dev.kelvin.checker.process.Poll;
-import dev.kelvin.format.Feature;
-import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.etcdserverpb.CompactionRequest;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.LeaseGrantRequest;
@@ -212,57 +209,6 @@ class RollingUpgrade {
     } catch (StatusRuntimeException e) {
       return false;
     }
-  }
-
-  @Test
-  void aClusterOfTheFirstFormatIsRaisedToWhatTheLastReleaseReads() throws Exception {
-    var released = Releases.launcher(Releases.LAST);
-    try (var cluster = LocalCluster.start(released, dir, "--cluster-format=1")) {
-      Kv.put(cluster.nodes.getFirst(), "k", "before");
-      for (var build : List.of(NodeProcess.KELVIN, released)) {
-        for (var node : leaderLast(cluster)) {
-          node.stop();
-          assertEquals("before", Kv.read(node.runs(build).start().awaitReady(), "k"));
-        }
-        for (var node : cluster.nodes) {
-          node.await(
-              "the newest format",
-              Duration.ofSeconds(20),
-              () ->
-                  node.care().status(StatusRequest.getDefaultInstance()).getClusterFormat()
-                      == Feature.NEWEST_CLUSTER_FORMAT);
-        }
-        cluster.awaitEqualHashes();
-      }
-    }
-  }
-
-  @Test
-  void aBackupHasSnapshotsUntilTheFormatIsRaisedAndThenChanges() throws Exception {
-    try (var node = new NodeProcess(dir, "n1")) {
-      node.runs(Releases.launcher(Releases.LAST)).start("--bootstrap", "--cluster-format=1");
-      Kv.put(node.awaitReady(), "k", "before");
-      var kelvin = KelvinCommand.of(node);
-      var backups = "file://" + Files.createDirectory(dir.resolve("backups"));
-      kelvin.ok("backup", "save", backups);
-      var log = dir.resolve("agent.log");
-      var run = kelvin.process("backup", "run", backups).redirectErrorStream(true);
-      var agent = run.redirectOutput(log.toFile()).start();
-      try {
-        awaitSaid(log, "only snapshots");
-        node.stop();
-        node.runs(NodeProcess.KELVIN).start().awaitReady();
-        awaitSaid(log, "snapshots and changes");
-      } finally {
-        agent.destroy();
-      }
-      assertEquals(0, agent.waitFor());
-      assertEquals(0, kelvin.run("backup", "verify", backups).exit());
-    }
-  }
-
-  private static void awaitSaid(Path log, String text) {
-    Poll.until(() -> text, Duration.ofMinutes(1), () -> Files.readString(log).contains(text));
   }
 
   /** This build writes such a deletion in a way of its own. */

@@ -17,9 +17,12 @@ import dev.kelvin.client.Client;
 import dev.kelvin.client.Credentials;
 import dev.kelvin.client.Endpoint;
 import dev.kelvin.client.Method;
+import dev.kelvin.client.StandbyMethods;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.mvccpb.KeyValue;
+import dev.kelvin.proto.standby.PrimaryRecord;
+import dev.kelvin.proto.standby.Promotion;
 import dev.kelvin.proto.tenant.Tenant;
 import dev.kelvin.store.SnapshotReplay;
 import java.io.IOException;
@@ -48,12 +51,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReleasedBackupsIT {
   private static final String WITHOUT_TENANTS = "4eead354";
   private static final String WITH_STANDBY = "39d6f011";
+  private static final String WITH_RECORD = "903562b5";
 
   @TempDir static Path dir;
 
   @BeforeAll
   static void unpack() throws IOException {
-    for (var release : List.of(WITHOUT_TENANTS, "6941ef5d", WITH_STANDBY)) {
+    for (var release : List.of(WITHOUT_TENANTS, "6941ef5d", WITH_STANDBY, WITH_RECORD)) {
       try (var data =
           new ZipInputStream(
               ReleasedBackupsIT.class.getResourceAsStream("/released/" + release + ".zip"))) {
@@ -79,7 +83,11 @@ class ReleasedBackupsIT {
     "39d6f011, plain, first, root app reader certificate shop",
     "39d6f011, plain, second, root app reader certificate shop",
     "39d6f011, encrypted, first, root app reader certificate shop",
-    "39d6f011, encrypted, second, root app reader certificate shop"
+    "39d6f011, encrypted, second, root app reader certificate shop",
+    "903562b5, plain, first, root app reader certificate shop",
+    "903562b5, plain, second, root app reader certificate shop",
+    "903562b5, encrypted, first, root app reader certificate shop",
+    "903562b5, encrypted, second, root app reader certificate shop"
   })
   void aTimeBringsBackItsKeysLeasesAndUsers(
       String release, String target, String moment, String users) throws IOException {
@@ -105,7 +113,9 @@ class ReleasedBackupsIT {
     "6941ef5d, plain",
     "6941ef5d, encrypted",
     "39d6f011, plain",
-    "39d6f011, encrypted"
+    "39d6f011, encrypted",
+    "903562b5, plain",
+    "903562b5, encrypted"
   })
   void aTargetIsGoodUpToItsLastRevision(String release, String target) throws IOException {
     var backup = backup(release, target);
@@ -116,7 +126,14 @@ class ReleasedBackupsIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"6941ef5d, plain", "6941ef5d, encrypted", "39d6f011, plain", "39d6f011, encrypted"})
+  @CsvSource({
+    "6941ef5d, plain",
+    "6941ef5d, encrypted",
+    "39d6f011, plain",
+    "39d6f011, encrypted",
+    "903562b5, plain",
+    "903562b5, encrypted"
+  })
   void aTargetKnowsWhoMadeEachChange(String release, String target) throws IOException {
     var history =
         backup(release, target).run("history", identity(release), "--prefix=shop/", "--json");
@@ -124,7 +141,14 @@ class ReleasedBackupsIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"6941ef5d, plain", "6941ef5d, encrypted", "39d6f011, plain", "39d6f011, encrypted"})
+  @CsvSource({
+    "6941ef5d, plain",
+    "6941ef5d, encrypted",
+    "39d6f011, plain",
+    "39d6f011, encrypted",
+    "903562b5, plain",
+    "903562b5, encrypted"
+  })
   void aTenantComesBackWithItsLimitsAndItsUsage(String release, String target) throws IOException {
     var backup = backup(release, target);
     backup.restore(identity(release));
@@ -146,12 +170,7 @@ class ReleasedBackupsIT {
   @Test
   void aStandbyGoesOnWithItsCopyAndCanBePromoted() throws IOException {
     try (var node = new NodeProcess(dir.resolve(WITH_STANDBY), "standby");
-        var client =
-            new Client(
-                Endpoint.parseList(node.clientAddress()),
-                Duration.ofSeconds(30),
-                Optional.empty(),
-                Optional.of(new Credentials("root", "fifth-standby")))) {
+        var client = asRoot(node, "fifth-standby")) {
       node.start().awaitPeerPort();
       var login = "--user=root:fifth-standby";
       var standby = Backup.inDirectory(dir.resolve("home"), node.clientAddress());
@@ -171,21 +190,70 @@ class ReleasedBackupsIT {
               "--timeout=30s",
               login);
       assertEquals(0, promoted.exit(), promoted.err());
-      var followed = follower.orTimeout(1, TimeUnit.MINUTES).join();
-      assertEquals(0, followed.exit(), followed.err());
-      assertFalse(followed.err().contains("copying"), followed.err());
-
-      var then = RangeResponse.newBuilder();
-      JsonFormat.parser().ignoringUnknownFields().merge(text(WITH_STANDBY, "now.json"), then);
-      var all = ByteString.copyFrom(new byte[1]);
-      var request =
-          RangeRequest.newBuilder()
-              .setKey(all)
-              .setRangeEnd(all)
-              .setRevision(then.getHeader().getRevision());
-      assertEquals(
-          withoutLeases(then.build()), withoutLeases(client.call(Method.RANGE, request.build())));
+      hasFollowedWithoutANewCopy(WITH_STANDBY, follower, client);
     }
+  }
+
+  /** The target is not at the place that its record names, so it is a copy of the home. */
+  @Test
+  void aStandbyAndItsTargetKeepTheRecordOfPrimaries() throws IOException {
+    try (var node = new NodeProcess(dir.resolve(WITH_RECORD), "standby");
+        var client = asRoot(node, "sixth-standby")) {
+      node.start().awaitPeerPort();
+      var login = "--user=root:sixth-standby";
+      var standby = Backup.inDirectory(dir.resolve("copy"), node.clientAddress());
+      var target = dir.resolve("copy/target");
+      Backup.copy(dir.resolve(WITH_RECORD).resolve("plain"), target);
+      var before = Standing.of(client);
+      var record = PrimaryRecord.newBuilder();
+      JsonFormat.parser().merge(text(WITH_RECORD, "plain/primary/0.json"), record);
+      assertEquals("file:///var/backups/kelvin/plain", record.getHome().getPlace());
+      assertEquals(record.build(), before.state().getRecord());
+
+      var follower =
+          CompletableFuture.supplyAsync(
+              () -> standby.runAs("standby", "follow", "--timeout=30s", login),
+              Thread::startVirtualThread);
+      Poll.until(
+          () -> "the end of the backup",
+          Duration.ofMinutes(1),
+          () -> Standing.of(client).point().time().isAfter(before.point().time()));
+      var refused = standby.runAs("standby", "promote", "--force", "--yes", login);
+      assertEquals(1, refused.exit(), refused.err());
+      assertTrue(refused.err().contains(record.getHome().getPlace()), refused.err());
+
+      // What the command asks of the cluster if it is given the home.
+      var failover = Promotion.newBuilder().setEpoch(1).setForce(true).setKeepRootPassword(true);
+      client.call(StandbyMethods.PROMOTE, failover.build());
+      hasFollowedWithoutANewCopy(WITH_RECORD, follower, client);
+    }
+  }
+
+  private static Client asRoot(NodeProcess node, String password) {
+    return new Client(
+        Endpoint.parseList(node.clientAddress()),
+        Duration.ofSeconds(30),
+        Optional.empty(),
+        Optional.of(new Credentials("root", password)));
+  }
+
+  private static void hasFollowedWithoutANewCopy(
+      String release, CompletableFuture<Backup.Result> follower, Client promoted)
+      throws IOException {
+    var followed = follower.orTimeout(1, TimeUnit.MINUTES).join();
+    assertEquals(0, followed.exit(), followed.err());
+    assertFalse(followed.err().contains("copying"), followed.err());
+
+    var then = RangeResponse.newBuilder();
+    JsonFormat.parser().ignoringUnknownFields().merge(text(release, "now.json"), then);
+    var all = ByteString.copyFrom(new byte[1]);
+    var request =
+        RangeRequest.newBuilder()
+            .setKey(all)
+            .setRangeEnd(all)
+            .setRevision(then.getHeader().getRevision());
+    assertEquals(
+        withoutLeases(then.build()), withoutLeases(promoted.call(Method.RANGE, request.build())));
   }
 
   /** The file has the numbers of leases as a double holds them. */
