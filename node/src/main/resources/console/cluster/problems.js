@@ -95,6 +95,12 @@ function* ofCluster({ members, leaderId, alarms }, samples) {
 function* ofMember(member, overview, samples) {
   const { name, vitals } = member;
   const replace = `The operator does this by itself. By hand, run \`kelvin member remove ${hexId(member.id)}\`, and let a server with an empty disk join.`;
+  for (const history of member.otherHistories) {
+    yield warning(
+      `On ${name}, ${history}.`,
+      "Copy what you need, and delete the folder. See “Restored disks” in the manual.",
+    );
+  }
   if (!member.state) {
     yield warning(`${name} does not answer.`, "Check its process or pod, its log, and the network to its peer port.");
   } else if (member.state === "DAMAGED") {
@@ -104,6 +110,8 @@ function* ofMember(member, overview, samples) {
         ? `Replace it. ${replace}`
         : "There is no leader, so keep all data directories. See “Damage” in the manual.",
     );
+  } else if (member.abstention) {
+    yield warning(`${name} abstains: ${member.abstention}.`, "See “Restored disks” in the manual.");
   } else if (!member.running) {
     yield warning(`${name} is ${member.state.toLowerCase()}, and serves no clients.`, "If this lasts, read its log.");
   } else if (overview.leaderId && !member.leaderId) {

@@ -88,6 +88,8 @@ export async function overview() {
         standbyProblem: text(status.standby?.progress?.message),
         version: text(status.version),
         damage: text(status.damage),
+        abstention: text(status.abstention),
+        otherHistories: /** @type {string[]} */ (status.other_histories ?? []),
         storeBytes: number(status.store_size),
         logBytes: number(status.log_size),
         diskBytes: number(status.disk_size),

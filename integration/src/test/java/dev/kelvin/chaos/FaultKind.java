@@ -11,6 +11,7 @@ enum FaultKind {
   GROW("a member more"),
   SHRINK("a member less"),
   REPLACE("a member replaced by one with an empty disk"),
+  SET_BACK("a member set back to a copy of its disk, while the leader is killed"),
   PARTITION("a minority cut off"),
   ONE_WAY("a member's links cut one way"),
   SLOW("a member's links slow"),

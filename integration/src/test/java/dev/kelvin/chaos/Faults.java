@@ -4,6 +4,7 @@ import dev.kelvin.chaos.Schedule.Step;
 import dev.kelvin.proto.etcdserverpb.MoveLeaderRequest;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -22,6 +23,7 @@ import java.util.function.Consumer;
 final class Faults {
   private static final long LEADER_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long WITNESS_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /** The end of a fault; says what kind it was, or null if it came to nothing or counts later. */
@@ -156,6 +158,7 @@ final class Faults {
     return switch (step.kind()) {
       case KILL_ALL -> killAll(step);
       case GROW, SHRINK -> resize(step);
+      case SET_BACK -> setBack(step);
       case TRANSFER -> transfer(step);
       case ISOLATE_ELECTED -> isolateElected(step);
       default -> {
@@ -262,6 +265,41 @@ final class Faults {
         joining.put(member, FaultKind.REPLACE);
       }
       return null;
+    };
+  }
+
+  /**
+   * No other fault lasts until the member has noticed, because a write may be lost if it finds no
+   * witness.
+   */
+  private End setBack(Step step) throws IOException, InterruptedException {
+    endAll();
+    var member = cluster.settle(LEADER_NANOS) == null ? target(step) : null;
+    if (member == null) {
+      return null;
+    }
+    log.accept(step + " -> " + member);
+    var copy = member.process.copyData();
+    await(System.nanoTime() + WITNESS_NANOS);
+    var leader = cluster.leader();
+    var killed = leader == null || leader == member ? List.<Member>of() : List.of(leader);
+    for (var other : killed) {
+      other.busy = true;
+      other.kill();
+    }
+    int logged = member.process.output().length();
+    member.process.restoreData(copy);
+    member.start(cluster.wantedOtherThan(member));
+    member.process.await(
+        "the news that its disk went back",
+        Duration.ofSeconds(60),
+        () -> member.process.output().indexOf("disk has gone back in time", logged) >= 0);
+    return () -> {
+      for (var other : killed) {
+        other.start(cluster.wantedOtherThan(other));
+        other.busy = false;
+      }
+      return FaultKind.SET_BACK;
     };
   }
 

@@ -90,7 +90,7 @@ final class Schedule {
       case TRANSFER -> 0;
       case KILL_ALL -> random.nextLong(0, 500);
       case GROW, REPLACE -> random.nextLong(4000, 7000);
-      case KILL, RESTART, SHRINK -> random.nextLong(0, 3000);
+      case KILL, RESTART, SHRINK, SET_BACK -> random.nextLong(0, 3000);
       case PARTITION, ONE_WAY, SLOW -> random.nextLong(800, 5000);
     };
   }

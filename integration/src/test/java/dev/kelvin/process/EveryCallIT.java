@@ -100,7 +100,7 @@ class EveryCallIT {
           "",
           """
           Care/Add Care/Promote Care/Remove Care/Update Care/Transfer Care/Leave Care/SetAside Care/Recover
-          Care/LogLevel Care/ResetRoot Care/Demote Care/Activity Care/Bootstrap Care/Join
+          Care/LogLevel Care/ResetRoot Care/Demote Care/SkipRevisions Care/Activity Care/Bootstrap Care/Join
           Care/Drain Peer/Join Peer/Hash Peer/Messages Peer/SendSnapshot LeaseTimes/Ask""");
 
   private static final Map<String, Rule> HTTP_API =

@@ -1,6 +1,7 @@
 package dev.kelvin.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -71,12 +72,18 @@ class RollingUpgrade {
           node.kill();
           goOn(cluster, node.runs(released), watcher);
         }
+        for (var node : leaderLast(cluster)) {
+          // What it has stored of itself and the others is out of date now.
+          node.kill();
+          goOn(cluster, node.runs(NodeProcess.KELVIN), watcher);
+        }
         check.finish();
         watcher.finish(nodes.getFirst().status().getHeader().getRevision());
         assertEquals(Set.of(), keeper.lost);
       }
       for (var node : nodes) {
         assertEquals(lease, node.kv().range(Kv.range(LEASED)).getKvs(0).getLease());
+        assertFalse(node.output().contains("neither votes"), node.output());
       }
     }
   }

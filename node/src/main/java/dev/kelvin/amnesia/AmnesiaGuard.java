@@ -258,7 +258,9 @@ public final class AmnesiaGuard {
     List<Long> absent = waits ? voters.without(_ -> true) : List.of();
     var abstaining =
         present.stream()
-            .filter(other -> !absent.isEmpty() && other.abstains() && voters.ids().contains(other.member))
+            .filter(
+                other ->
+                    !absent.isEmpty() && other.abstains() && voters.ids().contains(other.member))
             .map(other -> other.member)
             .toList();
     return abstains() || rival != 0 || !abstaining.isEmpty()

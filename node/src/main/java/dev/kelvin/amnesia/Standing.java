@@ -37,7 +37,8 @@ public record Standing(
     var next =
         absent.isEmpty()
             ? "it neither votes nor answers clients until it has caught up"
-            : "the cluster waits for %s, which may have later writes".formatted(list(absent, names));
+            : "the cluster waits for %s, which may have later writes"
+                .formatted(list(absent, names));
     return cause(names) + "; " + next;
   }
 
@@ -55,10 +56,7 @@ public record Standing(
                       "this member's disk has gone back in time, as %s has noticed"
                           .formatted(names.apply(own.getWitness()));
                 })
-        .orElseGet(
-            () ->
-                "the data of %s has gone back in time"
-                    .formatted(list(abstaining, names)));
+        .orElseGet(() -> "the data of %s has gone back in time".formatted(list(abstaining, names)));
   }
 
   private static String list(List<Long> members, LongFunction<String> names) {

@@ -138,11 +138,11 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   }
 
   @Override
-  public LinkState links() {
+  public long roundTripMicros() {
     return targets.values().stream()
-        .map(target -> target.link.state())
-        .reduce(LinkState::worst)
-        .orElse(LinkState.UNKNOWN);
+        .mapToLong(target -> target.link.roundTripMicros())
+        .max()
+        .orElse(0);
   }
 
   @Override

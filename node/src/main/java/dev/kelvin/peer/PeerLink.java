@@ -66,9 +66,6 @@ final class PeerLink {
   /** Whether {@link #accepted} is newer than {@link #opened}. */
   private boolean acceptedLast;
 
-  /** The frame format of the newest stream. */
-  private volatile int format = MessageCodec.MIN_VERSION;
-
   private boolean closed;
 
   /** Whether this attempt answers a challenge. The next one waits, whatever the answer is. */
@@ -96,8 +93,8 @@ final class PeerLink {
     this.broken = broken;
   }
 
-  LinkState state() {
-    return new LinkState(meter.distance.roundTripMicros(), format);
+  long roundTripMicros() {
+    return meter.distance.roundTripMicros();
   }
 
   void start() {
@@ -151,7 +148,7 @@ final class PeerLink {
           var before = accepted;
           accepted = stream;
           acceptedLast = true;
-          begin(stream);
+          meter.distance.reset();
           stream.whenChanged(this::changed);
           changed();
           if (before != null) {
@@ -172,11 +169,6 @@ final class PeerLink {
       return opened;
     }
     return opened == null || acceptedLast ? accepted : opened;
-  }
-
-  private void begin(FrameStream stream) {
-    format = stream.format();
-    meter.distance.reset();
   }
 
   private void changed() {
@@ -247,7 +239,7 @@ final class PeerLink {
           }
         };
     acceptedLast = false;
-    begin(opened);
+    meter.distance.reset();
     backoffMillis = FIRST_BACKOFF_MILLIS;
     loop.execute(() -> probe(stream));
     changed();

@@ -28,9 +28,12 @@ public interface Transport {
    */
   void members(ClusterState cluster);
 
-  /** The worst state among the links to all members. Only speed may depend on it. */
-  default LinkState links() {
-    return LinkState.UNKNOWN;
+  /**
+   * The round-trip time without load to the farthest member; 0 if it is not measured yet. Only
+   * speed may depend on it.
+   */
+  default long roundTripMicros() {
+    return 0;
   }
 
   /** Receives the result of {@link #sendSnapshot}. */

@@ -1,6 +1,5 @@
 package dev.kelvin.replica;
 
-import dev.kelvin.peer.LinkState;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -15,9 +14,8 @@ record Pipeline(int depth) {
   private static final long MICROS_PER_ROUND = 500;
   private static final int MAX_DEPTH = 64;
 
-  static Pipeline over(LinkState links) {
-    return new Pipeline(
-        Math.clamp(Math.ceilDiv(links.roundTripMicros(), MICROS_PER_ROUND), 1, MAX_DEPTH));
+  static Pipeline over(long roundTripMicros) {
+    return new Pipeline(Math.clamp(Math.ceilDiv(roundTripMicros, MICROS_PER_ROUND), 1, MAX_DEPTH));
   }
 
   boolean distant() {

@@ -1,7 +1,6 @@
 package dev.kelvin.replica;
 
 import dev.kelvin.amnesia.AmnesiaGuard;
-import dev.kelvin.peer.LinkState;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.PeerMessage.Consensus;
 import dev.kelvin.peer.PeerMessage.Forward;
@@ -143,11 +142,11 @@ final class RaftLoop {
     this.applied = stateMachine.applied().index();
     this.appliedTerm = stateMachine.applied().term();
     this.status = raft.status();
-    adapt(LinkState.UNKNOWN);
+    adapt(0);
   }
 
-  private void adapt(LinkState links) {
-    pipeline = Pipeline.over(links);
+  private void adapt(long roundTripMicros) {
+    pipeline = Pipeline.over(roundTripMicros);
     reads.limitAsked(pipeline.maxBatches());
     raft.limitReadRounds(pipeline.depth());
     raft.allowShortcuts(shortcutsAllowed && pipeline.distant());
@@ -328,7 +327,7 @@ final class RaftLoop {
         meter.lateHeartbeats.add(status.peers().size());
       }
       if (now / PATROL_TICKS != (now - ticks) / PATROL_TICKS) {
-        adapt(transport.links());
+        adapt(transport.roundTripMicros());
         overtaken = writesHang && raft.overtaken();
         if (overtaken) {
           turnAway();

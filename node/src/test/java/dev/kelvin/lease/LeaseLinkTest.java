@@ -2,7 +2,6 @@ package dev.kelvin.lease;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.kelvin.peer.LinkState;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.Message.InstallSnapshot;
@@ -116,11 +115,6 @@ class LeaseLinkTest implements Transport, Lessor.Answer {
   @Override
   public void send(PeerMessage message) {
     wire.add((PeerMessage.OfLeases) message);
-  }
-
-  @Override
-  public LinkState links() {
-    throw new UnsupportedOperationException();
   }
 
   @Override

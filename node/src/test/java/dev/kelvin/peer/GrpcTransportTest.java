@@ -275,12 +275,12 @@ class GrpcTransportTest {
       server.reaches(client, false);
       client.transport.addresses(Map.of(2L, new PeerAddress("127.0.0.1", port)));
       for (var node : List.of(client, server)) {
-        for (int i = 0; i < 500 && node.transport.links().roundTripMicros() == 0; i++) {
+        for (int i = 0; i < 500 && node.transport.roundTripMicros() == 0; i++) {
           talks(client, server);
           talks(server, client);
         }
-        var links = node.transport.links();
-        assertTrue(links.roundTripMicros() >= 10_000, links.toString());
+        long micros = node.transport.roundTripMicros();
+        assertTrue(micros >= 10_000, micros + " µs");
       }
     }
   }

@@ -10,6 +10,7 @@ import dev.kelvin.peer.PeerMessage.Consensus;
 import dev.kelvin.peer.PeerMessage.Forward;
 import dev.kelvin.peer.PeerMessage.ForwardRefused;
 import dev.kelvin.peer.PeerMessage.Reason;
+import dev.kelvin.proto.amnesia.SessionReport;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntryKind;
 import dev.kelvin.raft.Membership;
@@ -49,27 +50,27 @@ class MessageCodecTest {
                       100, 3, Membership.of(List.of(1L, 2L), List.of(Long.MIN_VALUE))))),
           new Consensus(new ReadIndexRequest(1, 2, 3, Long.MAX_VALUE)),
           new Consensus(new ReadIndexResponse(1, 2, 3, 77, -1)),
-          new Consensus(new Synced(1, 2, 3, 4)),
+          new Consensus(new Synced(1, 2, 3, 4), 77),
+          new PeerMessage.Session(1, 2, SessionReport.newBuilder().setNonce(5).build()),
           new Consensus(new TimeoutNow(1, 2, 3)),
           new ForwardRefused(1, 2, 3, Reason.CHANGE_PENDING, new long[0]));
 
   @Test
   void everyMessageComesBackAsItWas() {
-    assertEquals(ALL, withoutArrays(MessageCodec.decode(MessageCodec.encode(3, ALL))));
+    assertEquals(ALL, withoutArrays(MessageCodec.decode(MessageCodec.encode(6, ALL))));
   }
 
   @Test
-  void onlyFormat4AsksWhatAMemberHasShown() {
+  void questionsAboutWhatAMemberHasShownComeBack() {
     List<PeerMessage> messages =
         List.of(
             new PeerMessage.ExposureRequest(1, 2, -3, 4),
             new PeerMessage.ExposureResponse(2, 1, -3, Long.MAX_VALUE));
-    assertEquals(messages, MessageCodec.decode(MessageCodec.encode(4, messages)));
-    assertEquals(List.of(), MessageCodec.decode(MessageCodec.encode(3, messages)));
+    assertEquals(messages, MessageCodec.decode(MessageCodec.encode(6, messages)));
   }
 
   @Test
-  void onlyFormat5AsksAboutLeases() {
+  void questionsAboutLeasesComeBack() {
     var renewals = BitSet.valueOf(new long[] {0b10});
     List<PeerMessage> messages =
         List.of(
@@ -83,7 +84,17 @@ class MessageCodecTest {
     var response = (PeerMessage.LeaseResponse) back.getLast();
     assertArrayEquals(new long[] {6, -1}, response.seconds());
     assertArrayEquals(new long[] {7, 0}, response.grantedSeconds());
-    assertEquals(List.of(), MessageCodec.decode(MessageCodec.encode(4, messages)));
+  }
+
+  @Test
+  void format5HasNeitherSessionsNorStamps() {
+    var heartbeat = new Heartbeat(1, 2, 3, 4, 5);
+    List<PeerMessage> messages =
+        List.of(
+            new PeerMessage.Session(1, 2, SessionReport.getDefaultInstance()),
+            new Consensus(heartbeat, 77));
+    assertEquals(
+        List.of(new Consensus(heartbeat)), MessageCodec.decode(MessageCodec.encode(5, messages)));
   }
 
   private static List<PeerMessage> withoutArrays(List<PeerMessage> messages) {
@@ -114,7 +125,7 @@ class MessageCodecTest {
         new Forward(1, 2, 9, false, new long[] {5, 6}, List.of(new byte[] {1}, new byte[] {}));
 
     List<PeerMessage> messages = List.of(new Consensus(append), forward);
-    var frame = MessageCodec.encode(3, messages);
+    var frame = MessageCodec.encode(6, messages);
     assertEquals(1 + messages.stream().mapToInt(MessageCodec::size).sum(), frame.size());
     var back = MessageCodec.decode(frame);
     var appendBack = (AppendRequest) ((Consensus) back.get(0)).message();
@@ -137,7 +148,7 @@ class MessageCodecTest {
         random.nextBytes(commands.getLast());
       }
       var forward = new Forward(1, 2, 9, false, new long[commands.size()], commands);
-      var back = MessageCodec.decode(MessageCodec.encode(3, List.of(forward, ALL.getFirst())));
+      var back = MessageCodec.decode(MessageCodec.encode(6, List.of(forward, ALL.getFirst())));
       assertArrayEquals(commands.toArray(), ((Forward) back.getFirst()).commands().toArray());
       assertEquals(ALL.getFirst(), back.getLast());
     }
@@ -145,7 +156,7 @@ class MessageCodecTest {
 
   @Test
   void aFrameCutAnywhereIsRefusedAndNeverMisread() {
-    var frame = MessageCodec.encode(3, ALL);
+    var frame = MessageCodec.encode(6, ALL);
     for (int length = 0; length < frame.size(); length++) {
       var cut = frame.substring(0, length);
       try {
@@ -174,9 +185,9 @@ class MessageCodecTest {
   }
 
   @Test
-  void aSnapshotCanBeOfferedInTheFirstFormat() {
+  void theLastReleaseOffersSnapshotsInFormat3() {
     var offer = List.of(ALL.get(6));
-    var frame = ByteString.fromHex("01").concat(MessageCodec.encode(3, offer).substring(1));
+    var frame = ByteString.fromHex("03").concat(MessageCodec.encode(5, offer).substring(1));
     assertEquals(offer, MessageCodec.decode(frame));
   }
 
@@ -186,6 +197,6 @@ class MessageCodecTest {
         assertThrows(
             MalformedMessageException.class,
             () -> MessageCodec.decode(ByteString.fromHex("090102")));
-    assertEquals("peer message format 9, this build reads up to 5", e.getMessage());
+    assertEquals("peer message format 9, this build reads up to 6", e.getMessage());
   }
 }

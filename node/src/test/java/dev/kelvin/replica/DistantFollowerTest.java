@@ -2,8 +2,6 @@ package dev.kelvin.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.kelvin.peer.LinkState;
-import dev.kelvin.peer.MessageCodec;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntryKind;
@@ -26,7 +24,7 @@ class DistantFollowerTest {
   }
 
   private RaftReplica start(long roundTripMicros) {
-    follower.links = new LinkState(roundTripMicros, MessageCodec.MAX_VERSION);
+    follower.roundTripMicros = roundTripMicros;
     var replica =
         follower.replica(
             message -> {

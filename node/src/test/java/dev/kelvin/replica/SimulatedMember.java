@@ -5,7 +5,6 @@ import dev.kelvin.log.DurableLog;
 import dev.kelvin.log.LogConfig;
 import dev.kelvin.log.SimDisk;
 import dev.kelvin.memory.Plans;
-import dev.kelvin.peer.LinkState;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.HardState;
@@ -32,7 +31,7 @@ final class SimulatedMember implements AutoCloseable {
       DurableLog.create(disk, new LogConfig(64 << 10, 1 << 10), new HardState(1, LEADER, 0), 0, 0);
   final Store store = Store.open(new SimStoreDirectory(), StoreConfig.simulated());
 
-  LinkState links = LinkState.UNKNOWN;
+  long roundTripMicros;
 
   private final Random incarnations = new Random(1);
 
@@ -53,7 +52,7 @@ final class SimulatedMember implements AutoCloseable {
         log,
         WitnessFile.open(disk),
         store,
-        new MessageTransport(messages, links),
+        new MessageTransport(messages, roundTripMicros),
         CommandCodec.standard(),
         ignoredEvents(),
         System::currentTimeMillis,
@@ -74,7 +73,7 @@ final class SimulatedMember implements AutoCloseable {
     store.close();
   }
 
-  private record MessageTransport(Consumer<PeerMessage> messages, LinkState links)
+  private record MessageTransport(Consumer<PeerMessage> messages, long roundTripMicros)
       implements Transport {
     @Override
     public void send(PeerMessage message) {

@@ -69,7 +69,7 @@ final class Faults {
   private int weatherNumber;
   private int cutNumber;
   private boolean over;
- private boolean held;
+  private boolean held;
   private long pauseBetween = PAUSE_BETWEEN;
   private final Set<Kind> leftOut = EnumSet.noneOf(Kind.class);
 
@@ -89,7 +89,10 @@ final class Faults {
         .after(
             Seeds.around(random, pauseBetween),
             () -> {
-              if (!over) { if (!held) { happen(draw()); }
+              if (!over) {
+                if (!held) {
+                  happen(draw());
+                }
                 if (prefersThree && !leftOut.contains(Kind.REMOVE_MEMBER)) {
                   removeMember();
                 }

@@ -24,7 +24,7 @@ final class LossOracle {
   /** A member that went back, and has not noticed it. */
   private static final class Forgetful {
     private final Predicate<SimNode> isWitness;
- private List<SimNode> witnesses = List.of();
+    private List<SimNode> witnesses = List.of();
 
     /** The witnesses that it could reach when it started. */
     private List<Life> reachable = List.of();
@@ -74,8 +74,12 @@ final class LossOracle {
 
   /** All disks that go back have done so. */
   void begin() {
-    forgetful.values().forEach(member -> member.witnesses = world.machines().stream().filter(member.isWitness).toList());
- var all = world.histories().all();
+    forgetful
+        .values()
+        .forEach(
+            member ->
+                member.witnesses = world.machines().stream().filter(member.isWitness).toList());
+    var all = world.histories().all();
     knownEntries = all.size();
     if (wentBack.size() < Quorum.majority(world.voters().size())) {
       all.stream().filter(entry -> !lostEarlier.contains(entry)).forEach(mustSurvive::add);
@@ -90,7 +94,8 @@ final class LossOracle {
       member.reachable =
           world.machines().stream()
               .filter(
-                  other -> !other.equals(node) && other.serving() && member.witnesses.contains(other))
+                  other ->
+                      !other.equals(node) && other.serving() && member.witnesses.contains(other))
               .filter(other -> world.network().isFairBetween(node.place(), other.place()))
               .map(SimNode::life)
               .toList();

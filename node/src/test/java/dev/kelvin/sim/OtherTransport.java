@@ -1,6 +1,5 @@
 package dev.kelvin.sim;
 
-import dev.kelvin.peer.LinkState;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.Message.InstallSnapshot;
@@ -16,8 +15,8 @@ record OtherTransport(Transport inner, UnaryOperator<PeerMessage> instead) imple
   }
 
   @Override
-  public LinkState links() {
-    return inner.links();
+  public long roundTripMicros() {
+    return inner.roundTripMicros();
   }
 
   @Override

@@ -1,7 +1,5 @@
 package dev.kelvin.sim;
 
-import java.util.stream.Stream;
-import java.util.function.BooleanSupplier;
 import dev.kelvin.sim.Histories.Applied;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -9,7 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Sets disks back while the other {@link Faults} go on. Each episode does so once, mends all else,
@@ -28,7 +28,9 @@ final class Rewinds {
   }
 
   private static final List<Kind> DECK =
-      Stream.concat(Stream.of(Kind.values()), Stream.of(Kind.SOME_DISKS, Kind.SOME_DISKS, Kind.ALL_DISKS)).toList();
+      Stream.concat(
+              Stream.of(Kind.values()), Stream.of(Kind.SOME_DISKS, Kind.SOME_DISKS, Kind.ALL_DISKS))
+          .toList();
 
   private final Simulation simulation;
   private final World world;
@@ -66,7 +68,9 @@ final class Rewinds {
       case SOME_DISKS, ALL_DISKS -> {
         keepMembers();
         int size = world.voters().size();
-        restore(copy(some(kind == Kind.ALL_DISKS ? size : size - 1 - random.nextInt(size - 2))), oracle);
+        restore(
+            copy(some(kind == Kind.ALL_DISKS ? size : size - 1 - random.nextInt(size - 2))),
+            oracle);
       }
       case OLDER_LOG, LOST_SEGMENT -> shortenLog(kind, oracle);
       case LOST_VOTE -> loseVote(oracle);
@@ -92,7 +96,8 @@ final class Rewinds {
   /** A member that is gone for good would need a recovery. */
   private void keepMembers() {
     faults.keepMembers();
-    await("members that all know",
+    await(
+        "members that all know",
         () ->
             operator.idle()
                 && world.voters().stream()
@@ -196,13 +201,14 @@ final class Rewinds {
 
   /** A node that has lost its power late has nobody else to start it. */
   private void await(String what, BooleanSupplier reached) {
-faults.hold(true);
- simulation.until(what,
+    faults.hold(true);
+    simulation.until(
+        what,
         () -> {
           world.machines().forEach(SimNode::restart);
           return reached.getAsBoolean();
- });
- faults.hold(false);
+        });
+    faults.hold(false);
   }
 
   private void pass(long mean) {

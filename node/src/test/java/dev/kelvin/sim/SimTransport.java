@@ -1,6 +1,5 @@
 package dev.kelvin.sim;
 
-import dev.kelvin.peer.LinkState;
 import dev.kelvin.peer.MessageCodec;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.Transport;
@@ -55,8 +54,8 @@ final class SimTransport implements Transport {
   }
 
   @Override
-  public LinkState links() {
-    return new LinkState(world.network().roundTripMicros(), node.frameFormat());
+  public long roundTripMicros() {
+    return world.network().roundTripMicros();
   }
 
   @Override

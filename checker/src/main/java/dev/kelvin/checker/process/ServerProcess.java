@@ -21,7 +21,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -243,6 +245,36 @@ public abstract class ServerProcess implements AutoCloseable {
         Files.delete(file);
       }
     }
+  }
+
+  /** Copies the data directory as a snapshot of its volume would, also while the server runs. */
+  public final Path copyData() throws IOException, InterruptedException {
+    var copy = Files.createTempDirectory(dataDirectory.getParent(), name + "-copy-");
+    boolean runs = alive();
+    if (runs) {
+      pause();
+    }
+    try (var files = Files.walk(dataDirectory)) {
+      for (var file : files.toList()) {
+        Files.copy(
+            file,
+            copy.resolve(dataDirectory.relativize(file)),
+            StandardCopyOption.REPLACE_EXISTING,
+            LinkOption.NOFOLLOW_LINKS);
+      }
+    } finally {
+      if (runs) {
+        resume();
+      }
+    }
+    return copy;
+  }
+
+  /** Kills the server, and puts a copy in the place of its data directory. */
+  public final void restoreData(Path copy) throws IOException, InterruptedException {
+    kill();
+    wipe();
+    Files.move(copy, dataDirectory);
   }
 
   public final String clientAddress() {

@@ -1,5 +1,6 @@
 package dev.kelvin.app.command;
 
+import dev.kelvin.proto.care.SkipRevisionsRequest;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import dev.kelvin.admin.AdminService;
@@ -103,6 +104,7 @@ final class AdminCommand {
     LOG_LEVEL(
         "[LEVEL]", "Shows or changes the log level of a node: error, warn, info, debug, trace."),
     RESET_ROOT("FILE", "Gives root the password in this file. Needs --data-dir."),
+    SKIP_REVISIONS("", "Skips the revisions that clients may know, after all disks of the cluster were set back."),
     RECOVER(
         "MEMBER",
         "Continues with this member alone, as a new cluster, after a quorum was lost for good.");
@@ -293,6 +295,10 @@ final class AdminCommand {
         node.resetRoot(ResetRootRequest.newBuilder().setPassword(password).build());
         out.println("Password updated");
       }
+      case SKIP_REVISIONS -> {
+        long cluster = node.status(StatusRequest.getDefaultInstance()).getClusterId();
+        show(node.skipRevisions(SkipRevisionsRequest.newBuilder().setClusterId(cluster).build()));
+      }
       case RECOVER -> show(recover(node, id(parameters), bump(given.text(BUMP.name()))));
     }
   }
@@ -358,6 +364,10 @@ final class AdminCommand {
     if (!status.getDamage().isEmpty()) {
       out.printf("damage       %s%n", status.getDamage());
     }
+    if (!status.getAbstention().isEmpty()) {
+      out.printf("abstains     %s%n", status.getAbstention());
+    }
+    status.getOtherHistoriesList().forEach(history -> out.printf("set aside    %s%n", history));
     if (status.getMemberId() != 0) {
       out.printf("member       %016x%n", status.getMemberId());
       out.printf("cluster      %016x%n", status.getClusterId());
