@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kelvin.testing.Finished;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.format.RevisionClock;
@@ -187,8 +188,9 @@ class RestoredDisksIT {
       assertEquals(Continuity.WENT_BACK, continuity(node, lost));
       assertEquals(Continuity.CONTINUITY_UNKNOWN, continuity(node, "1-2-3"));
 
-      var skip = SkipRevisionsRequest.newBuilder().setClusterId(status(node).getClusterId());
-      assertTrue(node.care().skipRevisions(skip.build()).getRevision() > RevisionClock.MIN_SKIP);
+      var skip = List.of(NodeProcess.KELVIN.toString(), "admin", "skip-revisions", "--node", node.peerAddress());
+      assertEquals(0, Finished.run(NodeProcess.command(skip)).exit());
+      assertTrue(status(node).getRevision() > RevisionClock.MIN_SKIP);
       assertEquals(Continuity.WENT_BACK_AND_SKIPPED, continuity(node, lost));
       assertFalse(node.output().contains("gone back in time"), node.output());
     }

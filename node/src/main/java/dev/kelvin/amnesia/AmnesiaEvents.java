@@ -13,7 +13,7 @@ public interface AmnesiaEvents {
 
   /**
    * Another history has won. The node must stop this member, set its data aside, and start it again
-   * empty and abstaining. Called once.
+   * empty and abstaining. Called again after some seconds, until it has done so.
    *
    * @param winner a member with that history
    * @param sharedRevision the last revision that both histories have; 0 if it is not known

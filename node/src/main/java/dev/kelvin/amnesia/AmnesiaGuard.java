@@ -234,8 +234,7 @@ public final class AmnesiaGuard {
     show(standingAmong(voters));
     conflicts
         .winner(now, raft.commit(), voters)
-        .filter(_ -> !yielded)
-        .ifPresent(
+                .ifPresent(
             winner -> {
               yielded = true;
               events.otherHistory(

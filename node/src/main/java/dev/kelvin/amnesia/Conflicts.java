@@ -21,7 +21,7 @@ final class Conflicts {
     this.waitTicks = waitTicks;
   }
 
-  /** Returns the session of a member whose history has won for long enough. */
+  /** Returns the session of a member whose history has won for long enough, and waits anew. */
   Optional<Session> winner(long now, long commit, Voters voters) {
     var winner =
         voters.sessions().values().stream()
@@ -33,7 +33,11 @@ final class Conflicts {
     } else if (losingSinceTick == Session.NEVER) {
       losingSinceTick = now;
     }
-    return winner.filter(_ -> now - losingSinceTick >= waitTicks);
+    if (winner.isEmpty() || now - losingSinceTick < waitTicks) {
+      return Optional.empty();
+    }
+    losingSinceTick = now;
+    return winner;
   }
 
   private static boolean wins(Session other, long commit, Voters voters) {

@@ -149,7 +149,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
             this::cluster,
             this::memberId,
             this::clusterChanged,
-            shared -> tasks.offer(() -> setHistoryAside(shared)));
+            this::outvoted);
     FirstStep.check(config, identity());
     report = new StatusReport(this, directory, config);
     survey = ClusterSurvey.ofStatus(others, this::cluster, report);
@@ -481,9 +481,14 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
     }
   }
 
+  private void outvoted(long sharedRevision) {
+    var loser = phase;
+    tasks.offer(() -> setHistoryAside(loser, sharedRevision));
+  }
+
   /** Lets this member go on empty, because its history has lost against that of the cluster. */
-  private synchronized void setHistoryAside(long sharedRevision) {
-    if (!(phase instanceof Phase.Running running)) {
+  private synchronized void setHistoryAside(Phase loser, long sharedRevision) {
+    if (phase != loser || !(phase instanceof Phase.Running running)) {
       return;
     }
     try {

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kelvin.raft.Message.Heartbeat;
+import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntryKind;
 import dev.kelvin.raft.Message.InstallSnapshot;
@@ -23,6 +25,8 @@ class SnapshotArrivalTest {
         var follower = new SimulatedMember()) {
       var replica = follower.replica(_ -> {});
       var store = follower.store;
+ replica.receive(new PeerMessage.Consensus(new Heartbeat(LEADER, 1, 1, 0, 0)));
+ replica.raftStep();
       deliver(replica, leader, 1);
       replica.applyStep();
       replica.raftStep();

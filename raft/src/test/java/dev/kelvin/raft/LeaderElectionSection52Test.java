@@ -139,7 +139,8 @@ class LeaderElectionSection52Test {
 
     @Override
     public long nextLong() {
-      throw new UnsupportedOperationException();
+      // The ID of a term.
+      return 1;
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.kelvin.app.command;
 
-import dev.kelvin.proto.care.SkipRevisionsRequest;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import dev.kelvin.admin.AdminService;
@@ -39,6 +38,7 @@ import dev.kelvin.proto.care.RecoverRequest;
 import dev.kelvin.proto.care.RemoveRequest;
 import dev.kelvin.proto.care.ResetRootRequest;
 import dev.kelvin.proto.care.SetAsideRequest;
+import dev.kelvin.proto.care.SkipRevisionsRequest;
 import dev.kelvin.proto.care.State;
 import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.care.StatusResponse;
@@ -104,7 +104,9 @@ final class AdminCommand {
     LOG_LEVEL(
         "[LEVEL]", "Shows or changes the log level of a node: error, warn, info, debug, trace."),
     RESET_ROOT("FILE", "Gives root the password in this file. Needs --data-dir."),
-    SKIP_REVISIONS("", "Skips the revisions that clients may know, after all disks of the cluster were set back."),
+    SKIP_REVISIONS(
+        "",
+        "Skips the revisions that clients may know, after all disks of the cluster were set back."),
     RECOVER(
         "MEMBER",
         "Continues with this member alone, as a new cluster, after a quorum was lost for good.");
