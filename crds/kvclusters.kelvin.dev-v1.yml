@@ -2643,10 +2643,20 @@ spec:
               leader:
                 description: Pod of the leader.
                 type: string
+              logPosition:
+                description: A log position that the cluster has reached, in an opaque
+                  form. If the leader lacks it later, the volumes went back in time,
+                  and the operator has the cluster skip revisions.
+                type: string
               members:
                 description: The members, as the leader knows them.
                 items:
                   properties:
+                    abstention:
+                      description: Why the member neither votes nor answers clients,
+                        and what it waits for. Present only while it does so, after
+                        its volume went back in time.
+                      type: string
                     healthy:
                       description: Whether the leader hears from the member, and the
                         member has caught up and answers.
@@ -2770,6 +2780,10 @@ spec:
                     description: Time of the state.
                     type: string
                 type: object
+              revisionsSkippedAt:
+                description: Time at which the cluster last skipped revisions because
+                  its volumes went back in time.
+                type: string
               role:
                 description: 'Primary: the cluster takes writes. Standby: it follows
                   the backup of another cluster. Fenced: it was the primary until

@@ -1,5 +1,6 @@
 package dev.kelvin.operator.act;
 
+import com.google.common.collect.Comparators;
 import dev.kelvin.operator.admin.AdminAddress;
 import dev.kelvin.operator.admin.AdminClient;
 import dev.kelvin.operator.admin.AdminException;
@@ -12,6 +13,7 @@ import dev.kelvin.operator.decide.Decision;
 import dev.kelvin.operator.decide.Step;
 import dev.kelvin.operator.facts.Answer;
 import dev.kelvin.operator.facts.Auth;
+import dev.kelvin.operator.facts.Claim;
 import dev.kelvin.operator.facts.Facts;
 import dev.kelvin.operator.facts.NodeStatus;
 import dev.kelvin.operator.facts.Pod;
@@ -45,7 +47,7 @@ public final class Actor {
    * The result of a step.
    *
    * @param cluster the KvCluster as it was read, or as the step's write returned it
-   * @param recorded what the status records now
+   * @param recorded what the status records now, or is to record at the end of the round
    */
   public record Outcome(KvCluster cluster, Recorded recorded) {}
 
@@ -99,6 +101,12 @@ public final class Actor {
           objects.annotateClaim(names, claim, Map.of(Names.FOUNDING, Records.mark(founding)));
         }
       }
+      case Step.MarkClaimUids(var claims) -> objects.markUids(names, claims);
+      case Step.SkipRevisions(long id) -> {
+        admin.skipRevisions(voter(seen, facts, id, 0), id);
+        recorded = skipped(facts, now);
+      }
+      case Step.RecordSkip _ -> recorded = skipped(facts, now);
       case Step.RecordRecovery(var recovery) -> {
         if (seen.statefulSet() != null) {
           objects.annotateStatefulSet(seen, Map.of(Names.RECOVERY, Records.mark(recovery)));
@@ -184,15 +192,46 @@ public final class Actor {
   static Recorded recorded(Recorded before, Step step) {
     return switch (step) {
       case Step.RecordFounding(var founding) ->
-          new Recorded(Optional.of(founding), before.recovery(), before.operation(), before.auth());
+          new Recorded(
+              Optional.of(founding),
+              before.recovery(),
+              before.operation(),
+              before.auth(),
+              before.position(),
+              before.skipped());
       case Step.AdoptFounding(var founding) ->
-          new Recorded(Optional.of(founding), before.recovery(), before.operation(), before.auth());
+          new Recorded(
+              Optional.of(founding),
+              before.recovery(),
+              before.operation(),
+              before.auth(),
+              before.position(),
+              before.skipped());
       case Step.RecordRecovery(var recovery) ->
-          new Recorded(before.founding(), Optional.of(recovery), before.operation(), before.auth());
+          new Recorded(
+              before.founding(),
+              Optional.of(recovery),
+              before.operation(),
+              before.auth(),
+              before.position(),
+              before.skipped());
       case Step.RecordAuth(var managed) ->
-          new Recorded(before.founding(), before.recovery(), before.operation(), managed);
+          new Recorded(
+              before.founding(),
+              before.recovery(),
+              before.operation(),
+              managed,
+              before.position(),
+              before.skipped());
       default -> before;
     };
+  }
+
+  /** The skip covers the present claims, even if the API server's clock is ahead. */
+  private static Recorded skipped(Facts facts, Instant now) {
+    return facts
+        .recorded()
+        .skippedAt(facts.claims().stream().map(Claim::created).reduce(now, Comparators::max));
   }
 
   /** The snapshot that the spec names, with its path in the pod. */
@@ -267,7 +306,7 @@ public final class Actor {
             .filter(
                 p ->
                     p.node()
-                        .filter(n -> n.state() == NodeStatus.State.VOTER)
+                        .filter(n -> n.state() == NodeStatus.State.VOTER && !n.abstains())
                         .filter(n -> n.cluster() == cluster && n.member() != not)
                         .isPresent())
             .max(Comparator.comparing(Actor::leads));

@@ -283,6 +283,10 @@ public final class Objects {
     patchClaim(names, claim, metadata(claim.uid(), "annotations", annotations));
   }
 
+  void markUids(Names names, List<ClaimId> claims) {
+    claims.forEach(claim -> annotateClaim(names, claim, Map.of(Names.CLAIM_UID, claim.uid())));
+  }
+
   void growClaim(Names names, ClaimId claim, long bytes) {
     var spec = Map.of("resources", Map.of("requests", Map.of("storage", Long.toString(bytes))));
     patchClaim(

@@ -12,6 +12,7 @@ import dev.kelvin.proto.care.RecoverRequest;
 import dev.kelvin.proto.care.RemoveRequest;
 import dev.kelvin.proto.care.Routing;
 import dev.kelvin.proto.care.SetAsideRequest;
+import dev.kelvin.proto.care.SkipRevisionsRequest;
 import dev.kelvin.proto.care.Snapshot;
 import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.care.StatusResponse;
@@ -70,10 +71,13 @@ public final class AdminClient implements AutoCloseable {
    *
    * @param addresses addresses of the nodes, by a key that the caller chooses
    * @param hopeless keys of the nodes that get only a tenth of the deadline
+   * @param seenPosition a log position that the leader is to look for; empty for none
    * @return the answers by key, without the nodes that did not answer
    */
   public Map<String, StatusResponse> statuses(
-      Map<String, AdminAddress> addresses, Set<String> hopeless) throws InterruptedException {
+      Map<String, AdminAddress> addresses, Set<String> hopeless, String seenPosition)
+      throws InterruptedException {
+    var request = StatusRequest.newBuilder().setSeenPosition(seenPosition).build();
     List<ManagedChannel> channels = new ArrayList<>();
     Map<String, ListenableFuture<StatusResponse>> asked = new HashMap<>();
     try {
@@ -87,7 +91,7 @@ public final class AdminClient implements AutoCloseable {
                 CareGrpc.newFutureStub(channel)
                     .withInterceptors(credentials(address))
                     .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
-                    .status(StatusRequest.getDefaultInstance()));
+                    .status(request));
           });
       Map<String, StatusResponse> answers = new HashMap<>();
       for (var call : asked.entrySet()) {
@@ -199,6 +203,14 @@ public final class AdminClient implements AutoCloseable {
                     .setClusterId(cluster)
                     .setRootPassword(rootPassword)
                     .build()));
+  }
+
+  /** Has a cluster go on beyond all revisions that it can have used. Any member can be called. */
+  public void skipRevisions(AdminAddress node, long cluster) throws AdminException {
+    call(
+        node,
+        stub ->
+            stub.skipRevisions(SkipRevisionsRequest.newBuilder().setClusterId(cluster).build()));
   }
 
   /** Makes a member send its clients away. */

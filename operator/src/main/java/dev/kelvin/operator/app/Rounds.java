@@ -20,6 +20,7 @@ import dev.kelvin.operator.facts.Facts;
 import dev.kelvin.operator.observe.Memory;
 import dev.kelvin.operator.observe.Observation;
 import dev.kelvin.operator.observe.Observer;
+import dev.kelvin.operator.report.MemberStories;
 import dev.kelvin.operator.report.Records;
 import dev.kelvin.operator.report.Reporter;
 import dev.kelvin.operator.report.Story;
@@ -289,6 +290,9 @@ final class Rounds {
       var news = Story.of(seen.cluster().getStatus(), condition);
       news.ifPresent(s -> tell(course, seen.cluster(), s, s.reason() + s.message(), now));
     }
+    for (var story : MemberStories.of(seen.cluster().getStatus(), reported.getStatus(), facts)) {
+      tell(course, seen.cluster(), story, story.message(), now);
+    }
     boolean stopping = facts.wanted().hibernate() && !decision.holds(Condition.Type.AVAILABLE);
     if (step instanceof Step.Wait && !facts.wanted().paused() && !stopping) {
       tendBackups(course, where, seen, now);
@@ -416,6 +420,8 @@ final class Rounds {
                   case Step.LabelLeader(int ordinal) ->
                       facts.wanted().pod(ordinal) + " is labelled as the leader's";
                   case Step.RecordAuth _ -> "updates its record of declared users and roles";
+                  case Step.MarkClaimUids(var claims) ->
+                      "marks %d volume claims with their UIDs".formatted(claims.size());
                   case Step.MarkFounding(var founding, boolean set, var claims) ->
                       "marks %s%d volume claims as those of cluster %s"
                           .formatted(

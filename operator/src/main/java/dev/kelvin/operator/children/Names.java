@@ -48,6 +48,9 @@ public record Names(String cluster, String namespace) {
    */
   public static final String ABANDONED = "kelvin.dev/abandoned";
 
+  /** Annotation of a volume claim: its own UID. A claim that was restored has another one. */
+  public static final String CLAIM_UID = "kelvin.dev/claim-uid";
+
   /** Annotation of the StatefulSet: the last recovery that the spec asked for. */
   public static final String RECOVERY = "kelvin.dev/recovery";
 

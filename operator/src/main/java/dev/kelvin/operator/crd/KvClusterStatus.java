@@ -63,6 +63,12 @@ public record KvClusterStatus(
     @JsonPropertyDescription("The state of a cluster that is or was a standby.")
         StandbyStatus standby,
     @JsonPropertyDescription(
+            "A log position that the cluster has reached, in an opaque form. If the leader lacks it later, the volumes went back in time, and the operator has the cluster skip revisions.")
+        String logPosition,
+    @JsonPropertyDescription(
+            "Time at which the cluster last skipped revisions because its volumes went back in time.")
+        String revisionsSkippedAt,
+    @JsonPropertyDescription(
             "Time at which an operator last confirmed this status. It does so about every 30 seconds, so a much older status may no longer be true.")
         String confirmedAt) {
 
@@ -78,7 +84,10 @@ public record KvClusterStatus(
           Boolean healthy,
       @JsonPropertyDescription("Number of log entries that the member is behind the leader.")
           Long lag,
-      @JsonPropertyDescription("Version that the member runs.") String version) {}
+      @JsonPropertyDescription("Version that the member runs.") String version,
+      @JsonPropertyDescription(
+              "Why the member neither votes nor answers clients, and what it waits for. Present only while it does so, after its volume went back in time.")
+          String abstention) {}
 
   public enum Role {
     Leader,

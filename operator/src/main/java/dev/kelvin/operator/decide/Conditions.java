@@ -272,6 +272,7 @@ final class Conditions {
     Migrating.trouble(view).ifPresent(troubles::add);
     Switching.trouble(view).ifPresent(troubles::add);
     unwell(view).ifPresent(troubles::add);
+    troubles.addAll(Abstentions.troubles(view));
     troubles.addAll(refused(view, _ -> true));
     var stopped = view.facts().pods().stream().filter(p -> !p.trouble().isEmpty()).toList();
     if (!stopped.isEmpty()) {

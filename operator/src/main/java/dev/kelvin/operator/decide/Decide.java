@@ -14,6 +14,7 @@ import java.util.Optional;
  *
  * <ol>
  *   <li>{@link Adoption}: adopts a cluster that was founded earlier.
+ *   <li>{@link RestoredVolumes}: has revisions skipped if the volumes went back in time.
  *   <li>{@link Certification}: makes and renews the certificates if the spec asks for TLS.
  *   <li>{@link OldRelease}: waits while a member is too old for a rolling update.
  *   <li>{@link Children}: creates the StatefulSet, with a pod for every member.
@@ -61,6 +62,7 @@ public final class Decide {
   private static final List<Concern> ORDER =
       List.of(
           new Adoption(),
+          new RestoredVolumes(),
           new Certification(),
           new OldRelease(),
           new Children(),

@@ -22,7 +22,7 @@ final class Draining {
             .pod(ordinal)
             .flatMap(Pod::node)
             .filter(node -> node.member() == member && node.state() == NodeStatus.State.VOTER)
-            .filter(node -> node.drain() != NodeStatus.Drain.DONE)
+            .filter(node -> node.drain() != NodeStatus.Drain.DONE && !node.abstains())
             .isPresent();
     if (!hasClients) {
       return step;

@@ -69,18 +69,26 @@ final class Leadership implements Concern {
     if (view.outsideLeader().isPresent()) {
       return "LeaderOutside";
     }
-    return quorumAnswers(view) ? "NoLeader" : "QuorumLost";
+    if (quorumAnswers(view)) {
+      return "NoLeader";
+    }
+    return Abstentions.exist(view) ? "WaitingForMembers" : "QuorumLost";
   }
 
-  /** The number of voters whose nodes answer and know that they are voters. */
+  /** The number of voters whose nodes answer, know that they are voters, and do not abstain. */
   static long answering(View view) {
     return view.voters().stream()
-        .filter(v -> view.nodeOf(v).filter(n -> n.state() == NodeStatus.State.VOTER).isPresent())
+        .flatMap(v -> view.nodeOf(v).stream())
+        .filter(n -> n.state() == NodeStatus.State.VOTER && !n.abstains())
         .count();
   }
 
+  /** Whether those that answer can elect a leader. Voters that abstain can if none is missing. */
   static boolean quorumAnswers(View view) {
-    return answering(view) >= View.majority(view.voters().size());
+    return answering(view) >= View.majority(view.voters().size())
+        || (Abstentions.exist(view)
+            && !view.voters().isEmpty()
+            && Abstentions.missing(view).isEmpty());
   }
 
   static String message(View view) {
@@ -93,8 +101,10 @@ final class Leadership implements Concern {
       return "the voters answer, and none leads yet";
     }
     var said =
-        "%d of %d voters answer, fewer than a quorum: nothing can be written"
-            .formatted(answering(view), view.voters().size());
+        Abstentions.exist(view)
+            ? Abstentions.waiting(view)
+            : "%d of %d voters answer, fewer than a quorum: nothing can be written"
+                .formatted(answering(view), view.voters().size());
     if (QuorumRecovery.begun(view).isPresent()) {
       // No other recovery begins before this one ends.
       return said;

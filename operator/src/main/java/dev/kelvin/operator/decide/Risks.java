@@ -32,6 +32,8 @@ final class Risks {
     UnrelatedBackups.risk(view).ifPresent(risks::add);
     risks.addAll(Drift.risks(view));
     risks.addAll(Hibernation.risks(view));
+    OtherHistories.risk(view).ifPresent(risks::add);
+    RestoredVolumes.risk(view).ifPresent(risks::add);
     return risks.isEmpty()
         ? new Condition(Condition.Type.AT_RISK, false, "NoRisk", "no risk is known")
         : new Condition(

@@ -24,6 +24,8 @@ public sealed interface Step {
           ForceDeletePod _,
           DeleteClaim _,
           MarkOversized _,
+          MarkClaimUids _,
+          SkipRevisions _,
           GrowVolume _,
           RenewStatefulSet _,
           LabelLeader _,
@@ -226,6 +228,15 @@ public sealed interface Step {
 
   /** Makes a survivor the only voter of a cluster with a new ID. */
   record Recover(Recovery recovery) implements Step {}
+
+  /** Marks each of these volume claims with its own UID. */
+  record MarkClaimUids(List<ClaimId> claims) implements Step {}
+
+  /** Has a cluster whose volumes went back in time skip revisions, and then records that. */
+  record SkipRevisions(long cluster) implements Step {}
+
+  /** Records that a cluster whose volumes went back in time has skipped revisions already. */
+  record RecordSkip() implements Step {}
 
   /** Labels this pod as the leader's, and removes the label from all others. */
   record LabelLeader(int ordinal) implements Step {}

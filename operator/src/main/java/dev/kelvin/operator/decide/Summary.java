@@ -34,6 +34,7 @@ public record Summary(
    * @param ordinal ordinal of its pod; -1 if it is no pod of the StatefulSet
    * @param lag number of entries that the member is behind the leader; empty if there is no leader
    * @param version empty if the member does not answer
+   * @param abstention why the member abstains; empty if it does not, or does not answer
    */
   public record OneMember(
       long id,
@@ -41,7 +42,8 @@ public record Summary(
       Role role,
       boolean healthy,
       Optional<Long> lag,
-      Optional<String> version) {}
+      Optional<String> version,
+      Optional<String> abstention) {}
 
   static Summary of(View view) {
     var members =
@@ -73,7 +75,8 @@ public record Summary(
         role,
         view.healthy(member),
         lag,
-        view.nodeOf(member).map(NodeStatus::version));
+        view.nodeOf(member).map(NodeStatus::version),
+        view.nodeOf(member).filter(NodeStatus::abstains).map(n -> n.history().abstention()));
   }
 
   /** The version in a form that can be sorted as text, so that 0.10 comes after 0.9. */

@@ -174,6 +174,7 @@ final class View {
   private long followers(Member leader) {
     return ours()
         .filter(n -> n.state() == NodeStatus.State.VOTER && n.leader() == leader.id())
+        .filter(n -> !n.abstains())
         .count();
   }
 
@@ -229,8 +230,8 @@ final class View {
 
   /**
    * Whether a member is a voter that works. The leader must have heard from it recently, and it
-   * must have caught up. If it is a pod of the StatefulSet, it must also answer and not be in
-   * deletion. Without a leader, no member is healthy.
+   * must have caught up. If it is a pod of the StatefulSet, it must also answer, and neither
+   * abstain nor be in deletion. Without a leader, no member is healthy.
    */
   boolean healthy(Member member) {
     if (member.learner() || !caughtUp(member)) {
@@ -242,7 +243,7 @@ final class View {
     return podOf(member)
         .filter(p -> !p.deleting())
         .flatMap(Pod::node)
-        .filter(n -> n.state() == NodeStatus.State.VOTER && n.lag() <= MAX_LAG)
+        .filter(n -> n.state() == NodeStatus.State.VOTER && n.lag() <= MAX_LAG && !n.abstains())
         .isPresent();
   }
 

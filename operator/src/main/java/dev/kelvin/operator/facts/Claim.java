@@ -38,7 +38,15 @@ public record Claim(
     Origin origin,
     Instant created,
     boolean oversized,
-    long abandonedBy) {
+    long abandonedBy,
+    UidMark uidMark) {
+  /** Whose UID a claim is marked with. A restore keeps the mark, and gives the claim a new UID. */
+  public enum UidMark {
+    NONE,
+    OWN,
+    FOREIGN
+  }
+
   /** What a claim was made from. */
   public enum Origin {
     /** The claim template of the present StatefulSet. */

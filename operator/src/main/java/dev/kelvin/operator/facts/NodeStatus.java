@@ -52,7 +52,8 @@ public record NodeStatus(
     Disk disk,
     Migration.Progress migration,
     Standby standby,
-    Drain drain)
+    Drain drain,
+    History history)
     implements Answer {
   /**
    * An alarm. It is active until somebody disarms it.
@@ -113,6 +114,11 @@ public record NodeStatus(
 
   public boolean drains() {
     return state == State.VOTER && (drain == Drain.BEGUN || drain == Drain.DONE);
+  }
+
+  /** Whether its member neither votes nor answers clients, because its volume went back in time. */
+  public boolean abstains() {
+    return !history.abstention().isEmpty();
   }
 
   /** Whether this node says that it leads. */

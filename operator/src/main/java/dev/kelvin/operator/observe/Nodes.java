@@ -2,6 +2,7 @@ package dev.kelvin.operator.observe;
 
 import dev.kelvin.operator.children.Names;
 import dev.kelvin.operator.facts.Answer;
+import dev.kelvin.operator.facts.History;
 import dev.kelvin.operator.facts.Member;
 import dev.kelvin.operator.facts.Migration;
 import dev.kelvin.operator.facts.NodeStatus;
@@ -66,7 +67,21 @@ public final class Nodes {
           case SERVING, DRAIN_UNKNOWN, UNRECOGNIZED -> NodeStatus.Drain.NONE;
           case DRAINING -> NodeStatus.Drain.BEGUN;
           case DRAINED -> NodeStatus.Drain.DONE;
-        });
+        },
+        history(status));
+  }
+
+  private static History history(StatusResponse status) {
+    return new History(
+        status.getAbstention(),
+        status.getLogPosition(),
+        switch (status.getContinuity()) {
+          case CONTINUITY_UNKNOWN, UNRECOGNIZED -> History.Continuity.UNKNOWN;
+          case KEPT -> History.Continuity.KEPT;
+          case WENT_BACK -> History.Continuity.WENT_BACK;
+          case WENT_BACK_AND_SKIPPED -> History.Continuity.WENT_BACK_AND_SKIPPED;
+        },
+        status.getOtherHistoriesList());
   }
 
   /** A node that was short of space takes writes again with an eighth more than its reserve. */

@@ -338,7 +338,18 @@ public record Observation(
                         .equals(Optional.of(Long.toString(bytes(claim)))),
                     annotation(claim, Names.ABANDONED)
                         .map(HexFormat::fromHexDigitsToLong)
-                        .orElse(0L)));
+                        .orElse(0L),
+                    uidMark(claim)));
+  }
+
+  private static Claim.UidMark uidMark(PersistentVolumeClaim claim) {
+    return annotation(claim, Names.CLAIM_UID)
+        .map(
+            uid ->
+                uid.equals(claim.getMetadata().getUid())
+                    ? Claim.UidMark.OWN
+                    : Claim.UidMark.FOREIGN)
+        .orElse(Claim.UidMark.NONE);
   }
 
   private static Optional<PersistentVolumeClaim> template(

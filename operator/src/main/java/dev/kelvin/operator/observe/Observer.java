@@ -145,6 +145,7 @@ public final class Observer {
             pods,
             secrets,
             isToBeRecovered(cluster) ? Set.of() : memory.givenUp(clock.instant()),
+            Records.position(cluster.getStatus()),
             memory);
     return new Observation(
         cluster,
@@ -324,13 +325,18 @@ public final class Observer {
   }
 
   private Map<String, Answer> ask(
-      Names names, List<Pod> pods, Secrets secrets, Set<String> givenUp, Memory memory)
+      Names names,
+      List<Pod> pods,
+      Secrets secrets,
+      Set<String> givenUp,
+      String position,
+      Memory memory)
       throws InterruptedException {
     Map<String, AdminAddress> addresses = new HashMap<>();
     for (var pod : pods) {
       secrets.address(names, pod).ifPresent(a -> addresses.put(pod.getMetadata().getUid(), a));
     }
-    var said = new HashMap<>(admin.statuses(addresses, givenUp));
+    var said = new HashMap<>(admin.statuses(addresses, givenUp, position));
     // A closed node without TLS says little to strangers. Only such nodes get to see the token.
     addresses.keySet().removeIf(uid -> !said.containsKey(uid) || !said.get(uid).getBrief());
     if (!addresses.isEmpty()) {
@@ -340,7 +346,7 @@ public final class Observer {
               .flatMap(PeerToken::in);
       addresses.replaceAll(
           (_, address) -> token.map(text -> address.showing("Bearer", text)).orElse(address));
-      said.putAll(admin.statuses(addresses, Set.of()));
+      said.putAll(admin.statuses(addresses, Set.of(), position));
     }
     var now = clock.instant();
     Map<String, Answer> answers = new HashMap<>();

@@ -41,7 +41,9 @@ public final class Records {
               .map(f -> new Founding(id(f.clusterId()), id(f.incarnation()))),
           Optional.ofNullable(status.recovery()).map(Records::recovery),
           Optional.ofNullable(status.operation()).map(Records::operation),
-          managed(status));
+          managed(status),
+          position(status),
+          Optional.ofNullable(status.revisionsSkippedAt()).map(Instant::parse));
     } catch (DateTimeException | NullPointerException e) {
       // A time is invalid, or a part of a record is missing.
       throw new IllegalArgumentException("a record in the status: " + e.getMessage(), e);
@@ -53,6 +55,11 @@ public final class Records {
     return Optional.ofNullable(status)
         .map(KvClusterStatus::auth)
         .map(a -> new Managed(names(a.roles()), names(a.users())));
+  }
+
+  /** The log position that the cluster has reached; empty if none is known. */
+  public static String position(KvClusterStatus status) {
+    return Optional.ofNullable(status).map(KvClusterStatus::logPosition).orElse("");
   }
 
   private static Set<String> names(List<String> listed) {

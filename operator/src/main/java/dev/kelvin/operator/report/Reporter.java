@@ -34,6 +34,11 @@ public final class Reporter {
   /** A status that has not changed is written again after this time, to show that it is true. */
   private static final Duration CONFIRMATION = Duration.ofSeconds(30);
 
+  /**
+   * The same for a status in which only the log position has changed, as it does with each write.
+   */
+  private static final Duration POSITION_PAUSE = Duration.ofSeconds(5);
+
   private static final DateTimeFormatter MICROS =
       DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'").withZone(ZoneOffset.UTC);
 
@@ -58,11 +63,11 @@ public final class Reporter {
    */
   public KvCluster status(
       KvCluster read, Facts facts, Recorded recorded, Decision decision, Instant now) {
-    return write(
-        read,
+    var after =
         StatusReport.status(
-            facts, recorded, decision, read.getStatus(), Children.names(read).selector(), now),
-        now);
+            facts, recorded, decision, read.getStatus(), Children.names(read).selector(), now);
+    boolean moved = !Records.position(after).equals(Records.position(read.getStatus()));
+    return write(read, after, moved ? POSITION_PAUSE : CONFIRMATION, now);
   }
 
   /**
@@ -77,6 +82,7 @@ public final class Reporter {
         read,
         StatusReport.undecided(
             read.getStatus(), read.getMetadata().getGeneration(), reason, message, now),
+        CONFIRMATION,
         now);
   }
 
@@ -89,12 +95,12 @@ public final class Reporter {
   public KvCluster access(KvCluster read, Access access, Instant now) {
     return Access.recorded(read).equals(Optional.of(access))
         ? read
-        : write(read, StatusReport.withAccess(read.getStatus(), access), now);
+        : write(read, StatusReport.withAccess(read.getStatus(), access), CONFIRMATION, now);
   }
 
-  private KvCluster write(KvCluster read, KvClusterStatus after, Instant now) {
+  private KvCluster write(KvCluster read, KvClusterStatus after, Duration pause, Instant now) {
     var before = read.getStatus();
-    if (before != null && same(before, after) && isConfirmed(before, now)) {
+    if (before != null && same(before, after) && isConfirmed(before, pause, now)) {
       return read;
     }
     var written = new KvCluster();
@@ -105,15 +111,16 @@ public final class Reporter {
     return client.resource(written).updateStatus();
   }
 
-  private static boolean isConfirmed(KvClusterStatus status, Instant now) {
+  private static boolean isConfirmed(KvClusterStatus status, Duration within, Instant now) {
     return status.confirmedAt() != null
-        && Range.openClosed(StatusReport.time(now.minus(CONFIRMATION)), StatusReport.time(now))
+        && Range.openClosed(StatusReport.time(now.minus(within)), StatusReport.time(now))
             .contains(status.confirmedAt());
   }
 
   /**
-   * Whether two statuses are equal, whenever they were confirmed. The lag of members is compared in
-   * thousands of entries, because under load it is different in every round.
+   * Whether two statuses are equal, whenever they were confirmed and at whatever log position. The
+   * lag of members is compared in thousands of entries, because under load it is different in every
+   * round.
    */
   static boolean same(KvClusterStatus a, KvClusterStatus b) {
     return Serialization.asJson(rounded(a)).equals(Serialization.asJson(rounded(b)));
@@ -144,12 +151,15 @@ public final class Reporter {
         s.access(),
         s.role(),
         s.standby(),
+        null,
+        s.revisionsSkippedAt(),
         null);
   }
 
   private static MemberStatus rounded(MemberStatus m) {
     Long lag = m.lag() == null ? null : Long.valueOf(m.lag() / 1000);
-    return new MemberStatus(m.pod(), m.id(), m.role(), m.healthy(), lag, m.version());
+    return new MemberStatus(
+        m.pod(), m.id(), m.role(), m.healthy(), lag, m.version(), m.abstention());
   }
 
   /**

@@ -35,7 +35,7 @@ public final class StatusReport {
   private static final KvClusterStatus NOTHING =
       new KvClusterStatus(
           null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-          null, null, null, null, null, null, null, null);
+          null, null, null, null, null, null, null, null, null, null);
 
   private StatusReport() {}
 
@@ -57,6 +57,8 @@ public final class StatusReport {
     var last = before == null ? NOTHING : before;
     var leader = summary.leader().flatMap(facts::pod).flatMap(Pod::node);
     var role = leader.map(node -> node.standby().role().word()).orElse(last.role());
+    var position =
+        leader.map(NodeStatus::history).map(recorded::following).orElse(recorded).position();
     return new KvClusterStatus(
         wanted.generation(),
         decision.conditions().stream()
@@ -99,6 +101,8 @@ public final class StatusReport {
         last.access(),
         role,
         leader.isPresent() ? StandbyReport.of(leader.get().standby()) : last.standby(),
+        position.isEmpty() ? null : position,
+        recorded.skipped().map(StatusReport::time).orElse(null),
         time(now));
   }
 
@@ -150,6 +154,8 @@ public final class StatusReport {
         s.access(),
         s.role(),
         s.standby(),
+        s.logPosition(),
+        s.revisionsSkippedAt(),
         time(now));
   }
 
@@ -219,7 +225,8 @@ public final class StatusReport {
         },
         m.healthy(),
         m.lag().orElse(null),
-        m.version().orElse(null));
+        m.version().orElse(null),
+        m.abstention().orElse(null));
   }
 
   /**

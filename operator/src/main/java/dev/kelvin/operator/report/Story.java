@@ -3,6 +3,7 @@ package dev.kelvin.operator.report;
 import dev.kelvin.operator.crd.KvClusterStatus;
 import dev.kelvin.operator.decide.Alarms;
 import dev.kelvin.operator.decide.Condition;
+import dev.kelvin.operator.decide.OtherHistories;
 import dev.kelvin.operator.decide.Step;
 import dev.kelvin.operator.facts.Founding;
 import dev.kelvin.operator.facts.Recovery;
@@ -25,7 +26,12 @@ public record Story(String reason, String message, boolean warning) {
   public static Optional<Story> of(Wanted wanted, Step step) {
     return Optional.ofNullable(
         switch (step) {
-          case Step.Wait _, Step.LabelLeader _, Step.MarkFounding _, Step.RecordAuth _ -> null;
+          case Step.Wait _,
+              Step.LabelLeader _,
+              Step.MarkFounding _,
+              Step.MarkClaimUids _,
+              Step.RecordAuth _ ->
+              null;
           case Step.ApplyChildren(int size, _, _, _) ->
               normal("ChildrenApplied", "applies the StatefulSet, with %d pods", size);
           case Step.CreateAuthority _ -> normal("AuthorityCreated", "makes a new CA");
@@ -129,6 +135,8 @@ public record Story(String reason, String message, boolean warning) {
           case Step.StartTask(var task) -> normal("TaskStarted", "starts the task %s", task.word());
           case Step.DeleteTask(var task) ->
               normal("TaskDeleted", "deletes the task %s", task.word());
+          case Step.SkipRevisions _ -> skipped("the operator has the cluster skip revisions");
+          case Step.RecordSkip _ -> skipped("the cluster has skipped revisions");
           case Step.RecordRecovery(var recovery) -> recorded(wanted, recovery);
           case Step.Recover(var recovery) ->
               warning(
@@ -159,7 +167,11 @@ public record Story(String reason, String message, boolean warning) {
         condition.type() == Condition.Type.DEGRADED
             && Stream.of(Alarms.REASONS, Condition.REFUSALS, Condition.DATA_TROUBLES)
                 .anyMatch(reasons -> reasons.contains(condition.reason()));
-    return (serious || condition.type() == Condition.Type.AT_RISK) && condition.holds() && !known
+    // MemberStories has an event for each other history.
+    boolean risk =
+        condition.type() == Condition.Type.AT_RISK
+            && !condition.reason().equals(OtherHistories.REASON);
+    return (serious || risk) && condition.holds() && !known
         ? Optional.of(new Story(condition.reason(), condition.message(), true))
         : Optional.empty();
   }
@@ -180,6 +192,13 @@ public record Story(String reason, String message, boolean warning) {
                 + " bumpRevision: 0 they are told to begin anew",
             pod,
             cluster);
+  }
+
+  private static Story skipped(String what) {
+    return warning(
+        "RevisionsSkipped",
+        "the volumes were restored from a copy, and later writes are lost: %s, so that clients are told to read again",
+        what);
   }
 
   private static Story changed(Step.ApplyUser user) {

@@ -43,7 +43,13 @@ class ActorTest {
   @Test
   void aFoundingIsRecordedByItsOwnStep() {
     var after =
-        new Recorded(Optional.of(FOUNDING), Optional.empty(), Optional.empty(), Optional.empty());
+        new Recorded(
+            Optional.of(FOUNDING),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            "",
+            Optional.empty());
     assertEquals(after, Actor.recorded(Recorded.NOTHING, new Step.RecordFounding(FOUNDING)));
     assertEquals(after, Actor.recorded(Recorded.NOTHING, new Step.AdoptFounding(FOUNDING)));
   }
@@ -51,10 +57,21 @@ class ActorTest {
   @Test
   void aRecoveryIsRecordedBesideTheFounding() {
     var before =
-        new Recorded(Optional.of(FOUNDING), Optional.empty(), Optional.empty(), Optional.of(USERS));
+        new Recorded(
+            Optional.of(FOUNDING),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(USERS),
+            "",
+            Optional.empty());
     assertEquals(
         new Recorded(
-            Optional.of(FOUNDING), Optional.of(RECOVERY), Optional.empty(), Optional.of(USERS)),
+            Optional.of(FOUNDING),
+            Optional.of(RECOVERY),
+            Optional.empty(),
+            Optional.of(USERS),
+            "",
+            Optional.empty()),
         Actor.recorded(before, new Step.RecordRecovery(RECOVERY)));
   }
 
@@ -69,7 +86,12 @@ class ActorTest {
   void otherStepsLeaveTheRecordAlone() {
     var before =
         new Recorded(
-            Optional.of(FOUNDING), Optional.of(RECOVERY), Optional.empty(), Optional.empty());
+            Optional.of(FOUNDING),
+            Optional.of(RECOVERY),
+            Optional.empty(),
+            Optional.empty(),
+            "",
+            Optional.empty());
     assertEquals(before, Actor.recorded(before, new Step.Bootstrap(0, FOUNDING, false)));
     assertEquals(before, Actor.recorded(before, new Step.Recover(RECOVERY)));
     assertEquals(before, Actor.recorded(before, new Step.MarkFounding(FOUNDING, true, List.of())));

@@ -17,6 +17,7 @@ import dev.kelvin.proto.care.RecoverRequest;
 import dev.kelvin.proto.care.RemoveRequest;
 import dev.kelvin.proto.care.Routing;
 import dev.kelvin.proto.care.SetAsideRequest;
+import dev.kelvin.proto.care.SkipRevisionsRequest;
 import dev.kelvin.proto.care.Snapshot;
 import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.care.StatusResponse;
@@ -95,6 +96,11 @@ class AdminClientTest {
     }
 
     @Override
+    public void skipRevisions(SkipRevisionsRequest request, StreamObserver<StatusResponse> to) {
+      answer(request, StatusResponse.getDefaultInstance(), to);
+    }
+
+    @Override
     public void recover(RecoverRequest request, StreamObserver<StatusResponse> to) {
       answer(request, StatusResponse.getDefaultInstance(), to);
     }
@@ -145,7 +151,7 @@ class AdminClientTest {
               "c", new AdminAddress("127.0.0.1", closedPort()));
       var quick = new AdminClient(Duration.ofMillis(2000), Duration.ofSeconds(5));
       long began = System.nanoTime();
-      var answers = quick.statuses(addresses, Set.of());
+      var answers = quick.statuses(addresses, Set.of(), "");
       long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
       quick.close();
       assertEquals(1, answers.size());
@@ -161,10 +167,21 @@ class AdminClientTest {
       var addresses =
           Map.of("a", address, "b", new AdminAddress("127.0.0.1", silent.getLocalPort()));
       long began = System.nanoTime();
-      assertEquals(Set.of("a"), patient.statuses(addresses, Set.of("b")).keySet());
+      assertEquals(Set.of("a"), patient.statuses(addresses, Set.of("b"), "").keySet());
       long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began);
       assertTrue(seconds < 15, "took " + seconds + " s");
     }
+  }
+
+  @Test
+  void theStatusIsAskedWithTheSeenPositionAndASkipNamesItsCluster() throws Exception {
+    client.statuses(Map.of("a", address), Set.of(), "seen");
+    client.skipRevisions(address, 7);
+    assertEquals(
+        List.of(
+            StatusRequest.newBuilder().setSeenPosition("seen").build(),
+            SkipRevisionsRequest.newBuilder().setClusterId(7).build()),
+        node.asked);
   }
 
   private static int closedPort() throws IOException {

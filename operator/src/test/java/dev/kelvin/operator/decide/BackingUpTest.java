@@ -129,7 +129,8 @@ class BackingUpTest {
             Claim.Origin.OTHER,
             Given.NOW,
             false,
-            0));
+            0,
+            Claim.UidMark.OWN));
     assertEquals(reason, given.condition(Condition.Type.AT_RISK).reason());
   }
 

@@ -225,7 +225,8 @@ class ConditionsTest {
             Claim.Origin.OTHER,
             Given.NOW,
             false,
-            0));
+            0,
+            Claim.UidMark.OWN));
     given.wantedBytes = 100;
     given.operation = given.decision().operation();
     assertEquals(new Step.GrowVolume(new Step.ClaimId(0, "claim-0"), 100), given.step());

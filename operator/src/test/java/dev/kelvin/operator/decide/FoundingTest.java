@@ -93,7 +93,8 @@ class FoundingTest {
             Claim.Origin.OTHER,
             Given.NOW,
             false,
-            0));
+            0,
+            Claim.UidMark.OWN));
     assertEquals("PodsStarting", given.waits());
     given.pod(2).unreachable = null;
     assertEquals(new Step.RecordFounding(FRESH), given.step());

@@ -7,6 +7,7 @@ import dev.kelvin.operator.facts.Backups;
 import dev.kelvin.operator.facts.Claim;
 import dev.kelvin.operator.facts.Facts;
 import dev.kelvin.operator.facts.Founding;
+import dev.kelvin.operator.facts.History;
 import dev.kelvin.operator.facts.Member;
 import dev.kelvin.operator.facts.Migration;
 import dev.kelvin.operator.facts.NodeStatus;
@@ -64,6 +65,8 @@ final class Given {
     boolean shortOfSpace;
     boolean fillsUp;
     NodeStatus.Drain drain = NodeStatus.Drain.NONE;
+    String abstention = "";
+    List<String> otherHistories = List.of();
     NodeStatus.Disk disk = NodeStatus.Disk.UNKNOWN;
 
     private APod(int ordinal) {
@@ -102,6 +105,7 @@ final class Given {
     Instant created;
     boolean oversized;
     long abandonedBy;
+    Claim.UidMark uidMark;
 
     private AClaim(Claim claim) {
       bytes = claim.bytes();
@@ -113,6 +117,7 @@ final class Given {
       created = claim.created();
       oversized = claim.oversized();
       abandonedBy = claim.abandonedBy();
+      uidMark = claim.uidMark();
     }
   }
 
@@ -167,6 +172,9 @@ final class Given {
   boolean setSnapshot;
   Optional<RecoveryWish> wish = Optional.empty();
   Optional<Recovery> recovery = Optional.empty();
+  String position = "present";
+  History.Continuity continuity = History.Continuity.KEPT;
+  Optional<Instant> skipped = Optional.empty();
   final List<NodeStatus.Alarm> alarms = new ArrayList<>();
 
   /** A founded cluster of so many healthy voters, pod 0 leading. */
@@ -214,7 +222,8 @@ final class Given {
         Claim.Origin.EARLIER_TEMPLATE,
         Instant.EPOCH,
         false,
-        0);
+        0,
+        Claim.UidMark.OWN);
   }
 
   /** A claim that goes by itself, or whose owner is not the one it is to have. */
@@ -234,7 +243,8 @@ final class Given {
         c.origin(),
         c.created(),
         c.oversized(),
-        c.abandonedBy());
+        c.abandonedBy(),
+        c.uidMark());
   }
 
   /** Replaces a claim by a changed copy. */
@@ -258,7 +268,8 @@ final class Given {
             c.origin,
             c.created,
             c.oversized,
-            c.abandonedBy));
+            c.abandonedBy,
+            c.uidMark));
   }
 
   APod addPod(int ordinal) {
@@ -295,6 +306,13 @@ final class Given {
     inactive(ordinal);
   }
 
+  /** Its volume went back in time, and the others have noticed. */
+  void abstain(int ordinal) {
+    pod(ordinal).abstention = "its disk is older than the others remember";
+    pod(ordinal).ready = false;
+    inactive(ordinal);
+  }
+
   void outdated(int... ordinals) {
     for (int ordinal : ordinals) {
       pod(ordinal).revision = "old";
@@ -324,7 +342,7 @@ final class Given {
             standbyWish,
             wantedClass,
             replaceUnreachableAfter),
-        new Recorded(recorded, recovery, operation, managed),
+        new Recorded(recorded, recovery, operation, managed, "seen", skipped),
         set
             ? Optional.of(
                 new StatefulSet(
@@ -400,7 +418,12 @@ final class Given {
         p.disk,
         new Migration.Progress(phase, 0),
         standby,
-        p.drain);
+        p.drain,
+        new History(
+            p.abstention,
+            leads ? position : "",
+            leads ? continuity : History.Continuity.UNKNOWN,
+            p.otherHistories));
   }
 
   /** The step that creates or updates a StatefulSet without snapshot and TLS. */

@@ -118,7 +118,8 @@ class LastCopyTest {
                 Claim.Origin.OTHER,
                 Given.NOW,
                 false,
-                0));
+                0,
+                Claim.UidMark.OWN));
       }
     }
     assertSays(

@@ -263,7 +263,8 @@ class RolloutTest {
             Claim.Origin.OTHER,
             Given.NOW,
             false,
-            0));
+            0,
+            Claim.UidMark.OWN));
     assertEquals(new Step.RenewStatefulSet(), given.step());
     given.volumeBytes = 20;
     assertEquals("AsSpecified", given.waits());

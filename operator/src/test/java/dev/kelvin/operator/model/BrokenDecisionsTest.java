@@ -131,7 +131,8 @@ class BrokenDecisionsTest {
                         c.origin(),
                         c.created(),
                         c.oversized(),
-                        c.abandonedBy()))
+                        c.abandonedBy(),
+                        c.uidMark()))
             .toList(),
         facts.refusals(),
         facts.unwritten(),
@@ -276,7 +277,8 @@ class BrokenDecisionsTest {
                 NodeStatus.Disk.UNKNOWN,
                 Migration.Progress.NONE,
                 Standby.NONE,
-                n.drain())
+                n.drain(),
+                n.history())
             : p.answer();
     return new Pod(
         p.ordinal(),

@@ -56,6 +56,18 @@ final class Disk {
   final List<Entry> log = new ArrayList<>();
   int commit;
 
+  Disk copy() {
+    var copy = new Disk();
+    copy.incarnation = incarnation;
+    copy.member = member;
+    copy.cluster = cluster;
+    copy.removed = removed;
+    copy.term = term;
+    copy.log.addAll(log);
+    copy.commit = commit;
+    return copy;
+  }
+
   boolean blank() {
     return member == 0;
   }

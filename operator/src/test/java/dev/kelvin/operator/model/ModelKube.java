@@ -1,5 +1,6 @@
 package dev.kelvin.operator.model;
 
+import dev.kelvin.operator.facts.Claim.UidMark;
 import dev.kelvin.operator.facts.Founding;
 import dev.kelvin.operator.facts.Recorded;
 import dev.kelvin.operator.facts.Recovery;
@@ -34,6 +35,7 @@ final class ModelKube {
     boolean deleting;
     boolean oversized;
     long abandonedBy;
+    UidMark uidMark = UidMark.NONE;
 
     /** The StatefulSet that has made it. */
     final Set maker;
@@ -245,6 +247,15 @@ final class ModelKube {
     var claim = Optional.ofNullable(claims.get(pod.ordinal));
     claim.ifPresent(c -> c.stranded = false);
     pod.unscheduled &= claim.filter(c -> c.disk == pod.disk && c.isBound()).isEmpty();
+  }
+
+  /** As a restore does it: the claim has its annotations and its volume, and a new UID. */
+  void createAgain(Claim old) {
+    var claim = new Claim(old.ordinal, uid(), old.maker, now.plusSeconds(1));
+    claim.disk = old.disk;
+    claim.founding = old.founding;
+    claim.uidMark = old.uidMark == UidMark.NONE ? UidMark.NONE : UidMark.FOREIGN;
+    claims.put(old.ordinal, claim);
   }
 
   /** The pod goes, and what it kept with it. */

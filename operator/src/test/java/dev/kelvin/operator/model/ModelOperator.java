@@ -10,11 +10,11 @@ import dev.kelvin.operator.facts.Backups;
 import dev.kelvin.operator.facts.Claim;
 import dev.kelvin.operator.facts.Facts;
 import dev.kelvin.operator.facts.Founding;
+import dev.kelvin.operator.facts.History;
 import dev.kelvin.operator.facts.Member;
 import dev.kelvin.operator.facts.Migration;
 import dev.kelvin.operator.facts.NodeStatus;
 import dev.kelvin.operator.facts.NodeStatus.State;
-import dev.kelvin.operator.facts.Operation;
 import dev.kelvin.operator.facts.Placement;
 import dev.kelvin.operator.facts.Pod;
 import dev.kelvin.operator.facts.Recorded;
@@ -81,6 +81,10 @@ final class ModelOperator {
 
   private long generation;
   private Instant now;
+
+  /** Whether the step of this round has left a skip to record. */
+  private boolean skipped;
+
   Decision last;
   Facts lastFacts;
 
@@ -92,6 +96,7 @@ final class ModelOperator {
 
   void reconcile(Instant now, boolean stale, Mishap mishap) {
     this.now = now;
+    skipped = false;
     boolean late = stale && cache != null;
     if (!late) {
       cache = look();
@@ -116,7 +121,7 @@ final class ModelOperator {
       version = act(decision.step(), version, false);
     }
     if (mishap == Mishap.NONE || mishap == Mishap.ACT_TWICE) {
-      report(decision.operation(), version);
+      report(facts, decision, version);
     }
   }
 
@@ -132,11 +137,20 @@ final class ModelOperator {
         && !isSetAsSeen();
   }
 
-  private void report(Optional<Operation> operation, long version) {
-    if (version == kube.statusVersion && !operation.equals(kube.status.operation())) {
-      kube.writeStatus(
-          new Recorded(
-              kube.status.founding(), kube.status.recovery(), operation, kube.status.auth()));
+  private void report(Facts facts, Decision decision, long version) {
+    var recorded = skipped ? kube.status.skippedAt(now) : kube.status;
+    var leader = decision.summary().leader().flatMap(facts::pod).flatMap(Pod::node);
+    var next =
+        new Recorded(
+                recorded.founding(),
+                recorded.recovery(),
+                decision.operation(),
+                recorded.auth(),
+                recorded.position(),
+                recorded.skipped())
+            .following(leader.map(NodeStatus::history).orElse(History.NONE));
+    if (version == kube.statusVersion && !next.equals(kube.status)) {
+      kube.writeStatus(next);
     }
   }
 
@@ -197,7 +211,8 @@ final class ModelOperator {
                         c.maker == kube.set ? Claim.Origin.TEMPLATE : Claim.Origin.EARLIER_TEMPLATE,
                         c.created,
                         c.oversized,
-                        c.abandonedBy))
+                        c.abandonedBy,
+                        c.uidMark))
             .toList(),
         tls(),
         kube.authority,
@@ -382,7 +397,7 @@ final class ModelOperator {
       return new Answer.Unreachable(unreachable.computeIfAbsent(known.uid(), u -> now));
     }
     unreachable.remove(known.uid());
-    return status(pod);
+    return status(pod, cache.status.position());
   }
 
   /** Of a node without a replica: what its identity tells. */
@@ -413,10 +428,11 @@ final class ModelOperator {
         NodeStatus.Disk.UNKNOWN,
         Migration.Progress.NONE,
         Standby.NONE,
-        pod.drain());
+        pod.drain(),
+        History.NONE);
   }
 
-  private NodeStatus status(ModelPod pod) {
+  private NodeStatus status(ModelPod pod, String seenPosition) {
     var disk = pod.disk;
     if (!pod.alive()) {
       return word(
@@ -452,7 +468,8 @@ final class ModelOperator {
         NodeStatus.Disk.UNKNOWN,
         Migration.Progress.NONE,
         Standby.NONE,
-        pod.drain());
+        pod.drain(),
+        raft.history(pod, seenPosition));
   }
 
   private static List<Member> members(ModelPod pod, Config config) {
@@ -508,7 +525,9 @@ final class ModelOperator {
                     kube.status.founding(),
                     kube.status.recovery(),
                     kube.status.operation(),
-                    managed));
+                    managed,
+                    kube.status.position(),
+                    kube.status.skipped()));
             return kube.statusVersion;
           }
         }
@@ -549,6 +568,15 @@ final class ModelOperator {
         case Step.MarkOversized(var claim, _) -> find(claim).ifPresent(c -> c.oversized = true);
         case Step.MarkAbandoned(var claim, long cluster) ->
             find(claim).ifPresent(c -> c.abandonedBy = cluster);
+        case Step.MarkClaimUids(var claims) ->
+            claims.stream()
+                .limit(interrupted ? claims.size() / 2 : claims.size())
+                .forEach(id -> find(id).ifPresent(c -> c.uidMark = Claim.UidMark.OWN));
+        case Step.SkipRevisions(long cluster) -> {
+          raft.skipRevisions(cluster);
+          skipped = true;
+        }
+        case Step.RecordSkip _ -> skipped = true;
         case Step.StartTask(var task) when task == Task.VOLUME ->
             kube.trial = Optional.of(cache.wanted);
         case Step.DeleteTask(var task) when task == Task.VOLUME -> kube.trial = Optional.empty();
@@ -563,7 +591,9 @@ final class ModelOperator {
                   kube.status.founding(),
                   Optional.of(recovery),
                   kube.status.operation(),
-                  kube.status.auth()));
+                  kube.status.auth(),
+                  kube.status.position(),
+                  kube.status.skipped()));
           if (!interrupted && kube.set != null) {
             kube.set.recovery = Optional.of(recovery);
           }
@@ -666,7 +696,9 @@ final class ModelOperator {
             Optional.of(founding),
             kube.status.recovery(),
             kube.status.operation(),
-            kube.status.auth()));
+            kube.status.auth(),
+            kube.status.position(),
+            kube.status.skipped()));
     return kube.statusVersion;
   }
 

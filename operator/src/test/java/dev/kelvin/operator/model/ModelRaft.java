@@ -1,5 +1,7 @@
 package dev.kelvin.operator.model;
 
+import dev.kelvin.operator.facts.History;
+import dev.kelvin.operator.facts.History.Continuity;
 import dev.kelvin.operator.facts.NodeStatus;
 import dev.kelvin.operator.facts.Wanted;
 import dev.kelvin.operator.model.Disk.Config;
@@ -10,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The nodes of {@link ModelKube}'s pods as docs/operations.md says they behave, on a Raft of few
@@ -42,6 +45,12 @@ final class ModelRaft {
 
   /** Those that stand, as every node has applied. */
   List<NodeStatus.Alarm> alarms = List.of();
+
+  /** The volumes were set back together. */
+  private boolean wentBack;
+
+  /** How often revisions were skipped since then. */
+  int skips;
 
   private long writes;
 
@@ -307,7 +316,50 @@ final class ModelRaft {
         .orElseThrow(() -> new Refused("no leader"));
   }
 
+  /** Copies all volumes, and returns what sets them back to this moment. */
+  Runnable copyVolumes() {
+    var disks = kube.claims.values().stream().collect(Collectors.toMap(c -> c, c -> c.disk.copy()));
+    var acknowledged = List.copyOf(committed);
+    return () -> {
+      kube.pods.clear();
+      disks.forEach((claim, disk) -> claim.disk = disk.copy());
+      committed.clear();
+      committed.addAll(acknowledged);
+      wentBack = true;
+      skips = 0;
+    };
+  }
+
   // What the care service is asked.
+
+  History history(ModelPod pod, String seenPosition) {
+    return pod.leads() && membersSettled(pod)
+        ? new History(
+            "", position(pod.disk, pod.disk.commit), continuity(pod.disk, seenPosition), List.of())
+        : History.NONE;
+  }
+
+  private static String position(Disk disk, int index) {
+    var entry = disk.log.get(index - 1);
+    return disk.cluster + " " + entry.term() + " " + entry.write() + " " + index;
+  }
+
+  private Continuity continuity(Disk disk, String seen) {
+    if (!seen.startsWith(disk.cluster + " ")) {
+      return Continuity.UNKNOWN;
+    }
+    int index = Integer.parseInt(seen.substring(seen.lastIndexOf(' ') + 1));
+    if (index <= disk.log.size() && position(disk, index).equals(seen)) {
+      return Continuity.KEPT;
+    }
+    return skips > 0 ? Continuity.WENT_BACK_AND_SKIPPED : Continuity.WENT_BACK;
+  }
+
+  void skipRevisions(long cluster) throws Refused {
+    Checks.check(wentBack, "skips revisions although no volume went back");
+    leaderOf(cluster);
+    skips++;
+  }
 
   /** The last argument is the origin in the spec that the operator has read. */
   void bootstrap(

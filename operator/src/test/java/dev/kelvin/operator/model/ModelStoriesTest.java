@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What people fear, told to the model one story at a time. */
@@ -97,6 +98,55 @@ class ModelStoriesTest {
     scenario.peace(200);
     assertEquals(reason, ((Step.Wait) scenario.operator.last.step()).reason(), scenario.story());
     assertEquals(1, scenario.raft.foundings.size());
+  }
+
+  /** What is restored besides the content of the volumes. */
+  enum Restore {
+    IN_PLACE,
+    CLAIMS,
+    CLAIMS_WITHOUT_STATUS
+  }
+
+  private static Scenario restored(long seed, Restore restore) {
+    var scenario = threeMembers(seed);
+    var kube = scenario.kube;
+    var setBack = scenario.raft.copyVolumes();
+    scenario.peace(30);
+    setBack.run();
+    if (restore != Restore.IN_PLACE) {
+      List.copyOf(kube.claims.values()).forEach(kube::createAgain);
+    }
+    if (restore == Restore.CLAIMS_WITHOUT_STATUS) {
+      kube.writeStatus(Recorded.NOTHING);
+    }
+    // The operator never reads objects from before a restore.
+    scenario.peace(1);
+    return scenario;
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void volumesThatWentBackTogetherCauseOneSkip(Restore restore) {
+    for (long seed = 0; seed < 10; seed++) {
+      var scenario = restored(seed, restore);
+      scenario.peace(100);
+      assertEquals(1, scenario.raft.skips, scenario.story());
+      assertTrue(scenario.operator.last.holds(Condition.Type.READY), scenario.story());
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void revisionsAreSkippedWhereverTheOperatorDies(Restore restore) {
+    for (long seed = 0; seed < 50; seed++) {
+      var scenario = restored(seed, restore);
+      scenario.mishaps(50);
+      int skips = scenario.raft.skips;
+      assertTrue(skips > 0, scenario.story());
+      scenario.peace(50);
+      assertEquals(skips, scenario.raft.skips, scenario.story());
+      assertTrue(scenario.operator.last.holds(Condition.Type.READY), scenario.story());
+    }
   }
 
   private static String condition(Scenario scenario, Condition.Type type) {

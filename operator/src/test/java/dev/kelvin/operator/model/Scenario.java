@@ -222,6 +222,13 @@ final class Scenario {
     }
   }
 
+  /** Some rounds in which the operator reads old objects, and dies at any point. */
+  void mishaps(int rounds) {
+    for (int i = 0; i < rounds; i++) {
+      round(random.nextInt(5) == 0, mishap());
+    }
+  }
+
   private Mishap mishap() {
     var all = Mishap.values();
     return random.nextInt(3) == 0 ? all[random.nextInt(all.length)] : Mishap.NONE;

@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.operator.children.Names;
 import dev.kelvin.operator.facts.Answer;
+import dev.kelvin.operator.facts.History;
 import dev.kelvin.operator.facts.NodeStatus;
+import dev.kelvin.proto.care.Continuity;
 import dev.kelvin.proto.care.Member;
 import dev.kelvin.proto.care.State;
 import dev.kelvin.proto.care.StatusResponse;
@@ -56,6 +58,20 @@ class NodesTest {
         .setMatchIndex(70)
         .setActive(true)
         .build();
+  }
+
+  @Test
+  void whatANodeSaysOfVolumesThatWentBackIsConverted() {
+    assertEquals(History.NONE, node(leader()).history());
+    var said =
+        leader()
+            .setAbstention("why")
+            .setLogPosition("here")
+            .setContinuity(Continuity.WENT_BACK)
+            .addOtherHistories("there");
+    assertEquals(
+        new History("why", "here", History.Continuity.WENT_BACK, List.of("there")),
+        node(said).history());
   }
 
   @Test

@@ -105,6 +105,22 @@ class ObservationTest {
   }
 
   @Test
+  void aRestoredClaimIsMarkedWithTheUidOfAnother() {
+    var claim =
+        "{kind: PersistentVolumeClaim, metadata: {name: data-demo-%d, uid: c-1, creationTimestamp: '2026-01-01T00:00:00Z', annotations: {%s}}, spec: {resources: {requests: {storage: 1Gi}}}}";
+    var facts =
+        facts(
+            CLUSTER,
+            SET,
+            claim.formatted(0, ""),
+            claim.formatted(1, "kelvin.dev/claim-uid: c-1"),
+            claim.formatted(2, "kelvin.dev/claim-uid: c-0"));
+    assertEquals(
+        List.of(Claim.UidMark.NONE, Claim.UidMark.OWN, Claim.UidMark.FOREIGN),
+        facts.claims().stream().map(Claim::uidMark).toList());
+  }
+
+  @Test
   void theSpecIsConverted() {
     var wanted =
         facts(

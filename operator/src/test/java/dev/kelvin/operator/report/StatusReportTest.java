@@ -42,7 +42,9 @@ class StatusReportTest {
           Optional.of(
               new Operation(
                   Kind.SCALE_UP, "5 members", 5, "members 0, 1", NOON, NOON.plusSeconds(600))),
-          Optional.of(new Auth.Managed(Set.of(), Set.of("root", "app"))));
+          Optional.of(new Auth.Managed(Set.of(), Set.of("root", "app"))),
+          "",
+          Optional.empty());
 
   private static final Tls TLS =
       new Tls(
@@ -116,9 +118,21 @@ class StatusReportTest {
                 Optional.of(1),
                 List.of(
                     new OneMember(
-                        255, 1, Summary.Role.LEADER, true, Optional.of(0L), Optional.of("1.0")),
+                        255,
+                        1,
+                        Summary.Role.LEADER,
+                        true,
+                        Optional.of(0L),
+                        Optional.of("1.0"),
+                        Optional.empty()),
                     new OneMember(
-                        -2, -1, Summary.Role.LEARNER, false, Optional.empty(), Optional.empty())),
+                        -2,
+                        -1,
+                        Summary.Role.LEARNER,
+                        false,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty())),
                 1,
                 Optional.of("1.0")));
     return StatusReport.status(facts, RECORDED, decision, before, Map.of("b", "2", "a", "1"), now);

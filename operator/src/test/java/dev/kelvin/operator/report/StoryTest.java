@@ -131,7 +131,7 @@ class StoryTest {
     var unreported =
         new KvClusterStatus(
             1L, null, 3, 3, "", null, null, null, null, null, null, null, null, null, null, null,
-            null, null, null, null, null, null, null);
+            null, null, null, null, null, null, null, null, null);
     assertTrue(Story.of(unreported, alarm).isPresent());
     var ill = new Condition(Type.DEGRADED, true, "MembersUnhealthy", "not healthy: demo-0");
     assertEquals(Optional.empty(), Story.of(null, ill));
@@ -141,7 +141,7 @@ class StoryTest {
     var all = List.of(new ConditionBuilder().withType("Degraded").withReason(reason).build());
     return new KvClusterStatus(
         1L, all, 3, 3, "", null, null, null, null, null, null, null, null, null, null, null, null,
-        null, null, null, null, null, null);
+        null, null, null, null, null, null, null, null);
   }
 
   @Test
