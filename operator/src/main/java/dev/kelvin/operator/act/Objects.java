@@ -87,7 +87,7 @@ public final class Objects {
       peerToken(seen);
     }
     if (live != null) {
-      meanWhatWasSeen(set, live);
+      meanWhatWasSeen(set, live, shape.snapshot());
       // Claim templates cannot be changed in place, and an earlier operator may have built others.
       set.getSpec().setVolumeClaimTemplates(live.getSpec().getVolumeClaimTemplates());
     }
@@ -227,17 +227,19 @@ public final class Objects {
 
   /**
    * Restricts the write to the StatefulSet that was read. If the StatefulSet becomes smaller or
-   * hibernates, or its nodes get another TLS, its version must still be the same. Another replica
-   * of the operator may have made it larger in the meantime, and its new pods may have joined. Or
-   * there may be new pods to which those of this template could not connect. This can happen if the
-   * replica lost the election but still runs.
+   * hibernates, or its nodes get another TLS or mount a snapshot, its version must still be the
+   * same. Another replica of the operator may have made it larger in the meantime, and its new pods
+   * may have joined. Or there may be new pods to which those of this template could not connect, or
+   * the cluster may be founded by now. This can happen if the replica lost the election but still
+   * runs.
    */
-  private static void meanWhatWasSeen(StatefulSet set, StatefulSet seen) {
+  private static void meanWhatWasSeen(StatefulSet set, StatefulSet seen, boolean snapshot) {
     set.getMetadata().setUid(seen.getMetadata().getUid());
     if (set.getSpec().getReplicas() < seen.getSpec().getReplicas()
         || set.getSpec().getReplicas() == 0
         || seen.getMetadata().getAnnotations().containsKey(Names.HIBERNATION)
-        || PodTls.of(set) != PodTls.of(seen)) {
+        || PodTls.of(set) != PodTls.of(seen)
+        || snapshot) {
       set.getMetadata().setResourceVersion(seen.getMetadata().getResourceVersion());
     }
   }

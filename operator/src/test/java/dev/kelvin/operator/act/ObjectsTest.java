@@ -13,6 +13,7 @@ import dev.kelvin.operator.children.Shape;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.decide.Step.ClaimId;
 import dev.kelvin.operator.facts.Placement;
+import dev.kelvin.operator.facts.Tls;
 import dev.kelvin.operator.observe.AuthReading;
 import dev.kelvin.operator.observe.Observation;
 import dev.kelvin.operator.observe.Secrets;
@@ -206,6 +207,13 @@ class ObjectsTest {
     var larger = api.writes.getLast().body().at("/metadata");
     assertEquals("s-1", larger.at("/uid").asText());
     assertTrue(larger.at("/resourceVersion").isMissingNode());
+  }
+
+  @Test
+  void theStatefulSetGetsTheSnapshotOnlyAsItWasSeen() {
+    var seen = seen("spec: {bootstrap: {fromSnapshot: {claimName: backups, path: monday.db}}}");
+    objects.apply(seen, new Shape(3, 1 << 30, true, Tls.Mode.OFF));
+    assertEquals("31", api.writes.getLast().body().at("/metadata/resourceVersion").asText());
   }
 
   @Test

@@ -131,9 +131,15 @@ final class ModelOperator {
     }
   }
 
-  /** A hibernating StatefulSet is written only in the version that was read. */
+  /**
+   * A StatefulSet that hibernates or mounts a snapshot is written only in the version that was
+   * read.
+   */
   private boolean conflicts(Step.ApplyChildren apply) {
-    return cache.set.filter(set -> apply.size() == 0 || set.sizeBeforeHibernation() > 0).isPresent()
+    return cache
+            .set
+            .filter(set -> apply.size() == 0 || apply.snapshot() || set.sizeBeforeHibernation() > 0)
+            .isPresent()
         && !isSetAsSeen();
   }
 
