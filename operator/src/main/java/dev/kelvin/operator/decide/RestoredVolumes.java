@@ -1,5 +1,6 @@
 package dev.kelvin.operator.decide;
 
+import dev.kelvin.format.Feature;
 import dev.kelvin.operator.decide.Alarms.Trouble;
 import dev.kelvin.operator.decide.Step.ClaimId;
 import dev.kelvin.operator.facts.Claim;
@@ -29,7 +30,7 @@ final class RestoredVolumes implements Concern {
       return Optional.of(new Step.RecordSkip());
     }
     if (needsSkip(view, leader)) {
-      return canSkip(leader) && isFollowed(view, leader)
+      return canSkip(view) && isFollowed(view, leader)
           ? Optional.of(new Step.SkipRevisions(view.cluster()))
           : Optional.empty();
     }
@@ -40,14 +41,14 @@ final class RestoredVolumes implements Concern {
   /** The risk of a skip that has to wait for a person. */
   static Optional<Trouble> risk(View view) {
     return view.leader()
-        .filter(leader -> needsSkip(view, leader) && (view.wanted().paused() || !canSkip(leader)))
+        .filter(leader -> needsSkip(view, leader) && (view.wanted().paused() || !canSkip(view)))
         .map(
-            leader ->
+            _ ->
                 new Trouble(
                     "RevisionsNotSkipped",
                     "its volumes went back in time, so revisions are used twice and watches can miss events: restart the clients, or let the cluster skip revisions by %s"
                         .formatted(
-                            canSkip(leader)
+                            canSkip(view)
                                 ? "removing spec.paused"
                                 : "upgrading it to 0.7.0 or later")));
   }
@@ -62,11 +63,12 @@ final class RestoredVolumes implements Concern {
   }
 
   private static boolean hasOwnRevisions(NodeStatus leader) {
-    return leader.standby().isPrimary() && leader.migration().phase() != Migration.Phase.FOLLOWING;
+    return (leader.standby().isPrimary() || leader.standby().recovered())
+        && leader.migration().phase() != Migration.Phase.FOLLOWING;
   }
 
-  private static boolean canSkip(NodeStatus leader) {
-    return !leader.history().position().isEmpty();
+  private static boolean canSkip(View view) {
+    return view.ours().allMatch(node -> node.format() >= Feature.RESTORED_VOLUMES.commandVersion());
   }
 
   /** A leader that has not noticed its successor also lacks the latest position. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kelvin.format.Feature;
 import dev.kelvin.operator.decide.Step.ClaimId;
 import dev.kelvin.operator.facts.Claim.UidMark;
 import dev.kelvin.operator.facts.History.Continuity;
@@ -23,6 +24,7 @@ class RestoredVolumesTest {
 
   private static Given restored(int size, int... ordinals) {
     var given = Given.cluster(size);
+    given.format = Feature.RESTORED_VOLUMES.commandVersion();
     for (int ordinal : ordinals) {
       given.claim(
           ordinal,
@@ -35,7 +37,7 @@ class RestoredVolumesTest {
   }
 
   private static Given wentBack() {
-    var given = Given.cluster(3);
+    var given = restored(3);
     given.continuity = Continuity.WENT_BACK;
     return given;
   }
@@ -119,6 +121,7 @@ class RestoredVolumesTest {
   @Test
   void aClusterThatCannotSkipYetIsAtRiskAndGetsItsRollingUpdate() {
     var given = restored(3, 0, 1, 2);
+    given.format--;
     given.position = "";
     given.continuity = Continuity.UNKNOWN;
     assertEquals("AsSpecified", given.waits());
