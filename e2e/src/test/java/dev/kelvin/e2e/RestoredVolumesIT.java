@@ -180,6 +180,7 @@ class RestoredVolumesIT {
   /** Starts these pods, which makes the cluster serve again. */
   private void assertSkips(WatchingWriter client, List<String> pods, String what)
       throws StatusException {
+    int earlier = client.writes().size();
     long highest = client.writes().stream().mapToLong(Write::revision).max().orElseThrow();
     volumes.start(pods);
     skips++;
@@ -191,6 +192,13 @@ class RestoredVolumesIT {
     assertTrue(awaitWrites(client).revision() > highest, "revisions are used twice");
     assertHealed(client, what);
     assertTrue(client.compactions() >= skips, "the watch got no error");
+    System.out.printf(
+        "%s: %d writes came before the skip%n",
+        what,
+        client.writes().stream()
+            .skip(earlier)
+            .filter(write -> write.revision() <= highest)
+            .count());
   }
 
   /** Returns what the cluster stores. Its members and the client's cache agree on that. */
