@@ -5,15 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kelvin.testing.Finished;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.format.RevisionClock;
 import dev.kelvin.proto.care.Continuity;
 import dev.kelvin.proto.care.RecoverRequest;
-import dev.kelvin.proto.care.SkipRevisionsRequest;
 import dev.kelvin.proto.care.StatusRequest;
 import dev.kelvin.proto.care.StatusResponse;
+import dev.kelvin.testing.Finished;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -188,7 +187,13 @@ class RestoredDisksIT {
       assertEquals(Continuity.WENT_BACK, continuity(node, lost));
       assertEquals(Continuity.CONTINUITY_UNKNOWN, continuity(node, "1-2-3"));
 
-      var skip = List.of(NodeProcess.KELVIN.toString(), "admin", "skip-revisions", "--node", node.peerAddress());
+      var skip =
+          List.of(
+              NodeProcess.KELVIN.toString(),
+              "admin",
+              "skip-revisions",
+              "--node",
+              node.peerAddress());
       assertEquals(0, Finished.run(NodeProcess.command(skip)).exit());
       assertTrue(status(node).getRevision() > RevisionClock.MIN_SKIP);
       assertEquals(Continuity.WENT_BACK_AND_SKIPPED, continuity(node, lost));

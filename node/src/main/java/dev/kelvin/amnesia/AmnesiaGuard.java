@@ -234,7 +234,7 @@ public final class AmnesiaGuard {
     show(standingAmong(voters));
     conflicts
         .winner(now, raft.commit(), voters)
-                .ifPresent(
+        .ifPresent(
             winner -> {
               yielded = true;
               events.otherHistory(

@@ -98,7 +98,7 @@ public final class MemberReports {
         member, new Presence(report.getProcess(), sinceMillis, now, report.getConnections()));
   }
 
-  /** Empty if the member is down, cut off, or of a release that does not report. */
+  /** Empty if the member is down or cut off. */
   public Optional<Presence> presence(long member) {
     return Optional.ofNullable(members.get(member))
         .filter(known -> clockMillis.getAsLong() - known.lastMillis < ABSENT_MILLIS);

@@ -145,11 +145,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
     this.restorer = new SnapshotRestorer(this, directory, config.storage());
     this.nodeLog =
         new NodeLog(
-            config.name(),
-            this::cluster,
-            this::memberId,
-            this::clusterChanged,
-            this::outvoted);
+            config.name(), this::cluster, this::memberId, this::clusterChanged, this::outvoted);
     FirstStep.check(config, identity());
     report = new StatusReport(this, directory, config);
     survey = ClusterSurvey.ofStatus(others, this::cluster, report);

@@ -20,7 +20,13 @@ class FullLogTest {
   void theAnswersThatWaitAreLimited() {
     var answers = new ArrayList<PeerMessage>();
     try (var follower = new SimulatedMember()) {
-      var replica = follower.replica(message -> { if (message instanceof PeerMessage.Consensus) { answers.add(message); } });
+      var replica =
+          follower.replica(
+              message -> {
+                if (message instanceof PeerMessage.Consensus) {
+                  answers.add(message);
+                }
+              });
       var disk = follower.disk;
       disk.capacity(disk.used());
       var entry = new Entry(1, 1, EntryKind.COMMAND, new byte[64 << 10]);

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kelvin.raft.Message.Heartbeat;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.raft.Entry;
 import dev.kelvin.raft.EntryKind;
+import dev.kelvin.raft.Message.Heartbeat;
 import dev.kelvin.raft.Message.InstallSnapshot;
 import dev.kelvin.store.SimStoreDirectory;
 import dev.kelvin.store.Store;
@@ -25,8 +25,8 @@ class SnapshotArrivalTest {
         var follower = new SimulatedMember()) {
       var replica = follower.replica(_ -> {});
       var store = follower.store;
- replica.receive(new PeerMessage.Consensus(new Heartbeat(LEADER, 1, 1, 0, 0)));
- replica.raftStep();
+      replica.receive(new PeerMessage.Consensus(new Heartbeat(LEADER, 1, 1, 0, 0)));
+      replica.raftStep();
       deliver(replica, leader, 1);
       replica.applyStep();
       replica.raftStep();
