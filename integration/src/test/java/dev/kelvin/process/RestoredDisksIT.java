@@ -32,6 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 class RestoredDisksIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
+  private static final String[] SMALL_LOG = {"--log-segment-size=1MiB", "--log-retention-size=2MiB"};
+
   @TempDir Path dir;
 
   @Test
@@ -113,9 +115,9 @@ class RestoredDisksIT {
   @Test
   void aMemberWithAnotherHistoryKeepsItAsideAndFollows() throws Exception {
     var wal = "--wal-dir=" + dir.resolve("wal");
-    try (var cluster = LocalCluster.alone(dir)) {
+    try (var cluster = LocalCluster.alone(dir, SMALL_LOG)) {
       var first = cluster.nodes.getFirst();
-      cluster.add("n2").start("--join", first.peerAddress()).awaitReady();
+      cluster.add("n2").start("--join", first.peerAddress(), SMALL_LOG[0], SMALL_LOG[1]).awaitReady();
       var late = cluster.add("n3").start("--join", first.peerAddress(), wal).awaitReady();
       var restored = cluster.nodes.subList(0, 2);
       Kv.put(late, "shared", "v");
@@ -128,11 +130,16 @@ class RestoredDisksIT {
       for (int i = 0; i < 2; i++) {
         restored.get(i).restoreData(copies.get(i));
       }
-      restored.forEach(NodeProcess::start);
-      Kv.put(first.awaitReady(), "new", "v");
+      restored.forEach(node -> node.start(SMALL_LOG));
+      first.awaitReady();
+      for (int i = 0; i < 20; i++) {
+        Kv.put(first, "long", "v".repeat(500_000));
+      }
+      Kv.put(first, "new", "v");
 
       late.start(wal).awaitOutput("have different histories");
       assertEquals("v", Kv.read(late.awaitReady(), "new"));
+      late.awaitOutput("took over a snapshot");
       assertEquals(0, late.kv().range(Kv.range("only")).getCount());
       assertTrue(status(late).getRevision() > RevisionClock.MIN_SKIP);
       cluster.awaitEqualHashes();

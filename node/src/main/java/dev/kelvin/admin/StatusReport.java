@@ -101,6 +101,7 @@ public final class StatusReport {
             .setRestoredDigest(restoredDigest)
             .setCertificates(config.peerTls().digest())
             .setDamage(node.damage())
+            .addAllOtherHistories(OtherHistories.describe(directory))
             .setDrain(ClientDrain.PROCESS.state())
             .setDiskReserveBytes(config.storage().reserve().baseBytes())
             .setJoinRefusal(node.joinRefusal())
@@ -196,8 +197,7 @@ public final class StatusReport {
       said.setDiskSize(space.totalBytes())
           .setDiskFree(space.usableBytes())
           .setDataBytes(space.fileBytes())
-          .setFileSystemBytes(space.fileSystemBytes())
-          .addAllOtherHistories(OtherHistories.describe(directory));
+          .setFileSystemBytes(space.fileSystemBytes());
     } catch (IOException | StartException e) {
       // The sizes stay 0 because they are unknown. The rest of the status is still useful.
       said.clearDiskSize().clearDiskFree();

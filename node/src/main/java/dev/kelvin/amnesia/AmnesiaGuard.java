@@ -84,7 +84,7 @@ public final class AmnesiaGuard {
     skipper = new RevisionSkipper(config.member(), raft, clockMillis, events);
     unchecked =
         others().stream()
-            .filter(m -> !m.learner() && m.format() >= Feature.RESTORED_VOLUMES.commandVersion())
+            .filter(member -> !member.learner() && hasSessions(member))
             .map(member -> sessions.of(member.id()))
             .toList();
     raft.abstain(config.member(), abstains());
@@ -195,8 +195,7 @@ public final class AmnesiaGuard {
     }
     var voters = voters();
     sessions.witnessAcknowledgements();
-    long leaderLastIndex =
-        skipper.settle(sessions.all.values(), stateMachine.cluster()) ? raft.lastIndex() : 0;
+    long leaderLastIndex = skipper.settle(voters, stateMachine.cluster()) ? raft.lastIndex() : 0;
     if (abstains() && readmission.isDue(raft, synced.get(), applied, leaderLastIndex, voters)) {
       witness.readmit();
     }
@@ -227,10 +226,7 @@ public final class AmnesiaGuard {
   }
 
   private void judge(Voters voters) {
-    // While it is refilled, it passes through the time at which it was the only voter.
-    boolean needsAll =
-        !voters.mayRemember() && !(standing.isRefilled() && voters.ids().size() == 1);
-    raft.allowCampaigns(isChecked() && (!abstains() || needsAll));
+    raft.allowCampaigns(isChecked() && (voters.mayRemember() ? !abstains() : mayLeadByAll(voters)));
     show(standingAmong(voters));
     conflicts
         .winner(now, raft.commit(), voters)
@@ -241,6 +237,24 @@ public final class AmnesiaGuard {
                   winner.member,
                   Math.max(sharedRevision(winner), winner.report.getSharedRevision()));
             });
+  }
+
+  private boolean mayLeadByAll(Voters voters) {
+    // While it is refilled, it passes through the time at which it was the only voter.
+    boolean seemsAlone = standing.isRefilled() && voters.ids().size() == 1;
+    return !seemsAlone && others().stream().allMatch(this::readsSkips);
+  }
+
+  /** Without a leader, the list of members learns of no upgrade and no rollback. */
+  private boolean readsSkips(Member member) {
+    var session = sessions.of(member.id());
+    return session.isOpen()
+        || member.incarnation() == 0
+        || (hasSessions(member) && !session.unstamped);
+  }
+
+  private static boolean hasSessions(Member member) {
+    return member.format() >= Feature.RESTORED_VOLUMES.commandVersion();
   }
 
   private Standing standingAmong(Voters voters) {

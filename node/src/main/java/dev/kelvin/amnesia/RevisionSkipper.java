@@ -7,7 +7,6 @@ import dev.kelvin.raft.Raft;
 import dev.kelvin.store.command.CommandCodec;
 import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.model.ClusterState;
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -47,12 +46,13 @@ final class RevisionSkipper {
   }
 
   /** Proposes a skip if one is due. Returns whether this member leads, and none is due any more. */
-  boolean settle(Collection<Session> sessions, ClusterState cluster) {
+  boolean settle(Voters voters, ClusterState cluster) {
     if (!raft.isLeader()) {
       return false;
     }
     var setAside =
-        sessions.stream()
+        voters.sessions().values().stream()
+            .filter(voters::isPresent)
             .filter(Session::abstains)
             .map(session -> session.report.getAbstention())
             .filter(abstention -> abstention.getCause() == Abstention.Cause.OTHER_HISTORY)

@@ -66,6 +66,8 @@ final class Session {
   /** Closes the session. It opens again when the other has echoed the new nonce. */
   void renew(long newNonce) {
     nonce = newNonce;
+    // The other counts from an earlier number again, if it went back with its memory.
+    report = report.toBuilder().clearNumber().build();
     open = false;
     witnessed = false;
     reportDue = true;
@@ -103,6 +105,9 @@ final class Session {
     if (!sameTerms) {
       var told = new TermHistory(next.getTermsList().stream().map(Session::term).toList());
       if (hash(told) != next.getTermsHash()) {
+        // Each of the two can be wrong about what the other knows, if one went back with its
+        // memory.
+        report = report.toBuilder().setKnownTermsHash(next.getKnownTermsHash()).build();
         return false;
       }
       terms = told;

@@ -1,5 +1,6 @@
 package dev.kelvin.datadir;
 
+import dev.kelvin.amnesia.WitnessFile;
 import dev.kelvin.error.FileErrors;
 import dev.kelvin.space.DiskSize;
 import dev.kelvin.space.Volume;
@@ -187,6 +188,7 @@ public final class DataDirectory implements AutoCloseable {
     return nowMillis
         - Stream.ofNullable(raft().toFile().listFiles())
             .flatMap(Stream::of)
+            .filter(file -> !file.getName().equals(WitnessFile.NAME))
             .mapToLong(File::lastModified)
             .max()
             .orElse(nowMillis);

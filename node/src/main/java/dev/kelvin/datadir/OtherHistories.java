@@ -10,8 +10,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -112,17 +112,21 @@ public final class OtherHistories {
     DataDirectory.sync(from.resolveSibling("."));
   }
 
-  /** Returns one sentence for each history that a directory keeps. */
+  /** Returns one sentence for each history that a directory keeps. People work in these folders. */
   public static List<String> describe(DataDirectory directory) {
-    var found = new ArrayList<String>();
-    try (var folders = Files.newDirectoryStream(directory.path(), FOLDER + "*")) {
-      for (var folder : folders) {
-        var contents = PrivateFiles.read(folder, NOTE).orElse("its note is missing");
-        found.add("another history is kept in %s: %s".formatted(folder, contents.strip()));
-      }
+    return Stream.ofNullable(directory.path().toFile().listFiles())
+        .flatMap(Stream::of)
+        .filter(file -> file.getName().startsWith(FOLDER) && file.isDirectory())
+        .map(folder -> "another history is kept in %s: %s".formatted(folder, note(folder.toPath())))
+        .sorted()
+        .toList();
+  }
+
+  private static String note(Path folder) {
+    try {
+      return Files.readString(folder.resolve(NOTE)).strip();
     } catch (IOException e) {
-      throw StartException.cannot("read", directory.path(), e);
+      return "its file " + NOTE + " cannot be read";
     }
-    return found.stream().sorted().toList();
   }
 }

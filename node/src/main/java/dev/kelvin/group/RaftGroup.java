@@ -52,6 +52,7 @@ import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -59,7 +60,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
-import java.util.random.RandomGenerator;
 import org.jboss.logging.Logger;
 
 /**
@@ -239,7 +239,8 @@ public final class RaftGroup implements AutoCloseable {
                     CommandCodec.standard(),
                     events,
                     System::currentTimeMillis,
-                    RandomGenerator.of("L64X128MixRandom")));
+                    // A machine that is set back with its memory would repeat a seeded sequence.
+                    new SecureRandom()));
     store.anticipateUsers(log);
     store.listenForSecret(secret::accept);
     var threads = new ReplicaThreads(replica, events, loops.next());

@@ -492,8 +492,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
       for (var member : cluster().members()) {
         member.peerUrls().stream().findFirst().ifPresent(url -> seeds.put(member.id(), url));
       }
-      var next = running.identity().withSeeds(seeds);
-      joinedGuarded = guardsPeers();
+      var next = running.identity().withSeeds(seeds).withInitialVoters(0);
       long revision = running.group().store().revision();
       directory.save(next);
       stopMember(running, next);

@@ -168,9 +168,11 @@ abstract class NodeView implements Node, ManagedNode {
     if (group().isEmpty()) {
       return false;
     }
-    // A new member passes through the cluster's past, in which it was open.
+    // A new or refilled member passes through the cluster's past, in which it was open.
+    if (isRefilled()) {
+      return !config.guards().peerOpen();
+    }
     return cluster().member(memberId()).filter(self -> self.incarnation() != 0).isPresent()
-            && !isRefilled()
         ? isClosed()
         : joinedGuarded && !config.guards().peerOpen();
   }

@@ -108,7 +108,7 @@ final class PeerRights {
 
   private boolean isRoot(String user, String password) {
     var users = node.users();
-    if (!users.enabled() || node.state() == NodeState.STARTING) {
+    if (!users.enabled() || node.state() == NodeState.STARTING || node.isRefilled()) {
       return PeerCredentials.password(user, password).match(node.credentials());
     }
     return passwords.matches(users, user, password)
