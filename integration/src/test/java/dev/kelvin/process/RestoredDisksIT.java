@@ -32,7 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
 class RestoredDisksIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  private static final String[] SMALL_LOG = {"--log-segment-size=1MiB", "--log-retention-size=2MiB"};
+  private static final String[] SMALL_LOG = {
+    "--log-segment-size=1MiB", "--log-retention-size=2MiB"
+  };
 
   @TempDir Path dir;
 
@@ -56,6 +58,7 @@ class RestoredDisksIT {
       witness.awaitOutput("the cluster waits for " + holder.name);
       assertTrue(status(restored).getAbstention().contains("as " + witness.name + " has noticed"));
       assertEquals(0, status(witness).getLeader());
+      assertTrue(status(witness).getQuorumWait().contains("waits for " + holder.name));
       awaitAbstention(restored);
 
       holder.start();
@@ -117,7 +120,10 @@ class RestoredDisksIT {
     var wal = "--wal-dir=" + dir.resolve("wal");
     try (var cluster = LocalCluster.alone(dir, SMALL_LOG)) {
       var first = cluster.nodes.getFirst();
-      cluster.add("n2").start("--join", first.peerAddress(), SMALL_LOG[0], SMALL_LOG[1]).awaitReady();
+      cluster
+          .add("n2")
+          .start("--join", first.peerAddress(), SMALL_LOG[0], SMALL_LOG[1])
+          .awaitReady();
       var late = cluster.add("n3").start("--join", first.peerAddress(), wal).awaitReady();
       var restored = cluster.nodes.subList(0, 2);
       Kv.put(late, "shared", "v");
@@ -174,6 +180,20 @@ class RestoredDisksIT {
       node.start().awaitOutput("this member's log has lost its end");
       assertEquals("v", Kv.read(node.awaitReady(), "k"));
       cluster.awaitEqualHashes();
+    }
+  }
+
+  @Test
+  void aCopyDoesNotStartBesideItsOriginal() throws Exception {
+    try (var original = new NodeProcess(dir, "n1").start("--bootstrap").awaitReady();
+        var other = new NodeProcess(dir, "n2")) {
+      Kv.put(original, "k", "v");
+      Files.move(original.copyData(), dir.resolve(other.name));
+      assertEquals(1, other.start().awaitExit());
+      assertTrue(other.output().contains("is a copy of the data of member"), other.output());
+
+      original.stop();
+      assertEquals("v", Kv.read(other.start().awaitReady(), "k"));
     }
   }
 

@@ -145,7 +145,9 @@ public final class StatusReport {
                     .map(Member::name)
                     .filter(name -> !name.isEmpty())
                     .orElse("%016x".formatted(member)));
-    if (!standing.answersClients()) {
+    if (standing.answersClients()) {
+      said.setQuorumWait(trouble);
+    } else {
       said.setAbstention(trouble);
     }
     if (raft.membersSettled()) {

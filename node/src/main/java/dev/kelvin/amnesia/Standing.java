@@ -56,7 +56,7 @@ public record Standing(
                       "this member's disk has gone back in time, as %s has noticed"
                           .formatted(names.apply(own.getWitness()));
                 })
-        .orElseGet(() -> "the data of %s has gone back in time".formatted(list(abstaining, names)));
+        .orElseGet(() -> "restored disks keep %s from voting".formatted(list(abstaining, names)));
   }
 
   private static String list(List<Long> members, LongFunction<String> names) {

@@ -37,7 +37,7 @@ record Voters(
 
   /** Whether this member could elect a leader with others that share its history. */
   boolean hasQuorum() {
-    return majority(session -> session.isOpen() || session.unstamped);
+    return majority(session -> !session.conflicts);
   }
 
   /** Whether a majority may remember, if the absent voters do. */

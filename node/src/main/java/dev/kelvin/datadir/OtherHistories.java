@@ -28,20 +28,33 @@ public final class OtherHistories {
 
   private static final String NOTE = "README";
 
+  private static final String ADVICE =
+      """
+
+
+      This is the data of a member whose history differed from that of its cluster. To read it, start
+      kelvin server with this folder as --data-dir, on other ports than those of any member. Delete the
+      folder when you no longer need it. The manual has more under "Restored disks".
+      """;
+
   private OtherHistories() {}
 
   /**
    * Says which revisions only a history has.
    *
    * @param sharedRevision 0 if it is not known
+   * @param allApplied whether its log ends with the last entry that its store has applied
    */
-  public static String contents(long sharedRevision, long lastRevision) {
+  public static String contents(long sharedRevision, long lastRevision, boolean allApplied) {
+    String revisions;
     if (sharedRevision == 0) {
-      return "only it has the last revisions up to " + lastRevision;
+      revisions = "only it has the last revisions up to " + lastRevision;
+    } else if (sharedRevision < lastRevision) {
+      revisions = "only it has the revisions %s to %s".formatted(sharedRevision + 1, lastRevision);
+    } else {
+      revisions = "the cluster has its revisions up to " + lastRevision;
     }
-    return sharedRevision < lastRevision
-        ? "only it has the revisions %s to %s".formatted(sharedRevision + 1, lastRevision)
-        : "the cluster has all its revisions, up to " + lastRevision;
+    return allApplied ? revisions : revisions + ", and the end of its log can have later ones";
   }
 
   /**
@@ -53,7 +66,7 @@ public final class OtherHistories {
     var prepared = directory.path().resolve(UNFINISHED + ".next");
     try {
       DataDirectory.create(prepared);
-      write(prepared.resolve(NOTE), contents + "\n");
+      write(prepared.resolve(NOTE), contents + ADVICE);
       write(
           prepared.resolve(DataDirectory.IDENTITY),
           identity.recoveringTo(Ids.random(), 0).toText());
@@ -124,7 +137,7 @@ public final class OtherHistories {
 
   private static String note(Path folder) {
     try {
-      return Files.readString(folder.resolve(NOTE)).strip();
+      return Files.readString(folder.resolve(NOTE)).lines().findFirst().orElse("");
     } catch (IOException e) {
       return "its file " + NOTE + " cannot be read";
     }

@@ -207,7 +207,14 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
       if (identity().recovering() != 0) {
         completeRecovery();
       }
-      run(open(identity()), false);
+      var opened = open(identity());
+      try {
+        CopyCheck.refuseBesideOriginal(config, identity(), opened.store().cluster(), others);
+      } catch (StartException e) {
+        opened.close();
+        throw e;
+      }
+      run(opened, false);
     } catch (StartException e) {
       if (!e.isDamage() || !config.damage().waitWhenDamaged()) {
         throw e;
@@ -493,10 +500,12 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
         member.peerUrls().stream().findFirst().ifPresent(url -> seeds.put(member.id(), url));
       }
       var next = running.identity().withSeeds(seeds).withInitialVoters(0);
-      long revision = running.group().store().revision();
+      var store = running.group().store();
+      boolean allApplied = store.applied().index() == running.group().log().lastIndex();
+      var contents = OtherHistories.contents(sharedRevision, store.revision(), allApplied);
       directory.save(next);
       stopMember(running, next);
-      OtherHistories.begin(directory, next, OtherHistories.contents(sharedRevision, revision));
+      OtherHistories.begin(directory, next, contents);
       OtherHistories.finish(directory, next, config.storage());
       run(open(next), false);
     } catch (RuntimeException e) {

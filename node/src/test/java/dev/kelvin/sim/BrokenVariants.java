@@ -24,11 +24,16 @@ final class BrokenVariants {
   private BrokenVariants() {}
 
   /** Members have no sessions, so they neither compare histories nor tell what they have seen. */
-  static Sabotage withoutSessions() {
+  static Sabotage withoutSessions(Rewinds.Kind kind) {
     return new Sabotage() {
       @Override
-      public boolean setsDisksBack(long seed) {
-        return true;
+      public List<Faults.Kind> deck() {
+        return List.of(Faults.Kind.TRANSFER, Faults.Kind.FLUSH);
+      }
+
+      @Override
+      public List<Rewinds.Kind> rewinds(long seed) {
+        return List.of(kind);
       }
 
       @Override
@@ -42,8 +47,13 @@ final class BrokenVariants {
   static Sabotage silentWitnesses() {
     return new Sabotage() {
       @Override
-      public boolean setsDisksBack(long seed) {
-        return true;
+      public List<Rewinds.Kind> rewinds(long seed) {
+        return List.of(Rewinds.Kind.ONE_DISK);
+      }
+
+      @Override
+      public List<Faults.Kind> deck() {
+        return List.of(Faults.Kind.FLUSH);
       }
 
       @Override

@@ -11,20 +11,24 @@ import org.junit.jupiter.params.provider.EnumSource;
 class BrokenVariantsTest {
   enum Variant {
     VOTE_FORGOTTEN_OVER_A_RESTART(BrokenVariants::voteForgotten, 27, 150),
-    OLDER_TERM_COMMITTED_BY_COUNTING(BrokenVariants::olderTermCommitted, 8, 300),
+    OLDER_TERM_COMMITTED_BY_COUNTING(BrokenVariants::olderTermCommitted, 10, 300),
     ACKNOWLEDGED_BEFORE_SYNC(BrokenVariants::acknowledgedBeforeSync, 2, 20),
-    READ_WITHOUT_CONFIRMED_LEADERSHIP(BrokenVariants::unconfirmedRead, 2, 100),
-    READ_JOINS_A_ROUND_UNDER_WAY(BrokenVariants::joinedRead, 16, 150),
-    READ_SHORTCUT_WITH_MORE_THAN_THREE_VOTERS(WrongShortcuts::readWithAnySize, 722, 1000),
-    READ_INDEX_BELOW_WHAT_WAS_ANNOUNCED(WrongShortcuts::readBelowAnnounced, 33, 300),
-    SYNC_ANNOUNCED_TOO_EARLY(WrongShortcuts::announcedBeforeSync, 24, 300),
+    READ_WITHOUT_CONFIRMED_LEADERSHIP(BrokenVariants::unconfirmedRead, 1, 100),
+    READ_JOINS_A_ROUND_UNDER_WAY(BrokenVariants::joinedRead, 4, 150),
+    READ_SHORTCUT_WITH_MORE_THAN_THREE_VOTERS(WrongShortcuts::readWithAnySize, 102, 500),
+    READ_INDEX_BELOW_WHAT_WAS_ANNOUNCED(WrongShortcuts::readBelowAnnounced, 18, 300),
+    SYNC_ANNOUNCED_TOO_EARLY(WrongShortcuts::announcedBeforeSync, 17, 300),
     SECOND_CHANGE_BEFORE_THE_FIRST_COMMITTED(BrokenVariants::changeBesideChange, 6, 100),
     APPLIED_INDEX_APART_FROM_ITS_DATA(BrokenVariants::appliedIndexApart, 1, 20),
-    RESTORED_MEMBERS_DIVERGE(BrokenVariants::withoutSessions, 1, 300, "one history: "),
+    RESTORED_MEMBERS_DIVERGE(
+        () -> BrokenVariants.withoutSessions(Rewinds.Kind.SOME_DISKS), 2, 100, "one history: "),
     MEMBER_THAT_HAS_FORGOTTEN_VOTES(
-        BrokenVariants::silentWitnesses, 1, 300, "acknowledged write: "),
+        BrokenVariants::silentWitnesses, 18, 300, "acknowledged write: "),
     FOLLOWER_THAT_WENT_BACK_EXITS(
-        BrokenVariants::withoutSessions, 1, 300, "this member has acknowledged entry");
+        () -> BrokenVariants.withoutSessions(Rewinds.Kind.ONE_DISK),
+        2,
+        100,
+        "this member has acknowledged entry");
 
     private final Supplier<Sabotage> sabotage;
     private final int known;

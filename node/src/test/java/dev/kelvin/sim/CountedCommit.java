@@ -1,5 +1,6 @@
 package dev.kelvin.sim;
 
+import dev.kelvin.peer.MessageCodec;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.PeerMessage.Consensus;
 import dev.kelvin.peer.Transport;
@@ -30,6 +31,12 @@ final class CountedCommit implements Sabotage {
   @Override
   public List<Faults.Kind> deck() {
     return List.of(Faults.Kind.TOPPLE_LEADERS);
+  }
+
+  /** With sessions, members drop what contradicts a commit, which hides most wrong ones. */
+  @Override
+  public int frameFormat() {
+    return MessageCodec.MIN_VERSION;
   }
 
   @Override

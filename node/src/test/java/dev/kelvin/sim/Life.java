@@ -20,6 +20,7 @@ import dev.kelvin.replica.ReplicaEvents;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.model.ClusterState;
+import dev.kelvin.store.model.StateMachine;
 import dev.kelvin.store.model.UnknownFormatException;
 import dev.kelvin.watch.Watches;
 import java.io.UncheckedIOException;
@@ -76,12 +77,13 @@ final class Life implements ReplicaEvents {
     this.machine = machine;
     this.member = machine.member();
     this.timing = timing;
-    transport = world.sabotage().transport(member, new SimTransport(world, machine, this));
     witnessFile = volume.openWitnessFile();
     log = volume.openLog(() -> witnessFile.acceptsLostEnd(random.nextLong()));
     store = volume.openStore(machine.codec());
+    var own = world.sabotage().stateMachine(store, volume.memory());
+    transport = world.sabotage().transport(member, new SimTransport(world, machine, this));
     try {
-      replica = replica(volume, random);
+      replica = replica(own, volume, random);
     } catch (RuntimeException e) {
       world.stores().crash(store);
       throw e;
@@ -109,8 +111,7 @@ final class Life implements ReplicaEvents {
     }
   }
 
-  private RaftReplica replica(Volume volume, RandomGenerator random) {
-    var own = world.sabotage().stateMachine(store, volume.memory());
+  private RaftReplica replica(StateMachine own, Volume volume, RandomGenerator random) {
     return new RaftReplica(
         new ReplicaConfig(
             member,

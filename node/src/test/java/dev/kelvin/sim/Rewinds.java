@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 final class Rewinds {
   private static final long SECOND = Scheduler.SECOND;
 
-  private enum Kind {
+  enum Kind {
     ONE_DISK,
     SOME_DISKS,
     ALL_DISKS,
@@ -27,7 +27,7 @@ final class Rewinds {
     LOST_VOTE
   }
 
-  private static final List<Kind> DECK =
+  static final List<Kind> DECK =
       Stream.concat(
               Stream.of(Kind.values()), Stream.of(Kind.SOME_DISKS, Kind.SOME_DISKS, Kind.ALL_DISKS))
           .toList();
@@ -53,8 +53,8 @@ final class Rewinds {
         && world.histories().all().stream().noneMatch(entry -> entry.skipsRevisions);
   }
 
-  void episode() {
-    var kind = DECK.get(random.nextInt(DECK.size()));
+  void episode(List<Kind> deck) {
+    var kind = deck.get(random.nextInt(deck.size()));
     world.trace().line("rewinds", "next: " + kind);
     faults = new Faults(world, operator, "faults " + ++episodes);
     faults.leaveOut(Faults.Kind.EARLIER_RELEASE);
@@ -89,6 +89,11 @@ final class Rewinds {
     var copies = copy(List.of(node));
     keepMembers();
     if (node.member() == member) {
+      if (random.nextBoolean()) {
+        // The last writes then have one copy less.
+        some(1).getFirst().kill("to be away");
+        pass(SECOND);
+      }
       restore(copies, oracle);
     }
   }

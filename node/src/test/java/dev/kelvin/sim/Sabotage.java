@@ -20,14 +20,14 @@ interface Sabotage {
   Sabotage NONE =
       new Sabotage() {
         @Override
-        public boolean setsDisksBack(long seed) {
-          return seed % 2 != 0;
+        public List<Rewinds.Kind> rewinds(long seed) {
+          return seed % 2 != 0 ? Rewinds.DECK : List.of();
         }
       };
 
-  /** Whether the run of a seed has {@link Rewinds}. */
-  default boolean setsDisksBack(long seed) {
-    return false;
+  /** How disks can go back in the run of a seed. */
+  default List<Rewinds.Kind> rewinds(long seed) {
+    return List.of();
   }
 
   /** The frames that all nodes write at first. */

@@ -90,10 +90,11 @@ final class Simulation {
     world.commandVersion(Feature.NEWEST_COMMAND_VERSION);
     foundCluster(world.seeds().of("size").nextBoolean() ? 3 : 5);
     clients.start();
-    if (world.sabotage().setsDisksBack(world.seeds().seed())) {
+    var deck = world.sabotage().rewinds(world.seeds().seed());
+    if (!deck.isEmpty()) {
       var rewinds = new Rewinds(this, operator);
       for (int i = 0; i < EPISODES; i++) {
-        rewinds.episode();
+        rewinds.episode(deck);
       }
       comeToRestAndCheck(rewinds.wereHarmless());
       return;

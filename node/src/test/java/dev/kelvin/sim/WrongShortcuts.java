@@ -4,7 +4,6 @@ import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.peer.PeerMessage.Consensus;
 import dev.kelvin.peer.Transport;
 import dev.kelvin.raft.Message;
-import dev.kelvin.raft.Message.AppendRequest;
 import dev.kelvin.raft.Message.AppendResponse;
 import dev.kelvin.raft.Message.ReadIndexRequest;
 import dev.kelvin.raft.Message.ReadIndexResponse;
@@ -20,7 +19,6 @@ abstract class WrongShortcuts implements Sabotage {
 
   private final Map<Long, Transport> transports = new HashMap<>();
   private final Map<List<Long>, Long> stamps = new HashMap<>();
-  private final Map<Leadership, Long> appended = new HashMap<>();
 
   /**
    * The leader takes the follower that asks and itself for a quorum, however many voters there are.
@@ -29,19 +27,37 @@ abstract class WrongShortcuts implements Sabotage {
     return new WrongShortcuts() {
       @Override
       public List<Faults.Kind> deck() {
-        return List.of(Faults.Kind.ADD_MEMBER, Faults.Kind.TRANSFER, Faults.Kind.PARTITION);
+        return List.of(
+            Faults.Kind.PARTITION, Faults.Kind.CLOCK_RATE, Faults.Kind.FLUSH, Faults.Kind.FLUSH);
       }
+
+      private final Map<Leadership, Map<Long, Long>> matches = new HashMap<>();
 
       @Override
       public void arrived(PeerMessage message, Replica replica) {
         var status = replica.status();
+        var voters = status.membership().voters();
+        var known =
+            matches.computeIfAbsent(
+                new Leadership(message.to(), status.term()), _ -> new HashMap<>());
+        if (message instanceof Consensus(AppendResponse m, _) && m.accepted()) {
+          known.merge(m.from(), m.index(), Math::max);
+        }
         if (message instanceof Consensus(ReadIndexRequest m, _)
             && status.membersSettled()
             && status.term() == m.term()
-            && status.membership().voters().contains(m.from())) {
+            && voters.size() > 3
+            && voters.contains(m.from())) {
+          // The leader has committed no more than this.
+          long index =
+              voters.stream()
+                  .map(voter -> known.getOrDefault(voter, 0L))
+                  .sorted()
+                  .toList()
+                  .get((voters.size() + 1) / 2);
           send(
               new ReadIndexResponse(
-                  m.to(), m.from(), m.term(), m.context(), lastSent(m.to(), m.term())));
+                  m.to(), m.from(), m.term(), m.context(), Math.max(index, status.commit())));
         }
       }
     };
@@ -96,10 +112,6 @@ abstract class WrongShortcuts implements Sabotage {
             new Consensus(message, stamps.getOrDefault(List.of(message.from(), message.to()), 1L)));
   }
 
-  final long lastSent(long leader, long term) {
-    return appended.getOrDefault(new Leadership(leader, term), -1L);
-  }
-
   @Override
   public final Transport transport(long member, Transport transport) {
     transports.put(member, transport);
@@ -108,10 +120,6 @@ abstract class WrongShortcuts implements Sabotage {
         message -> {
           if (message instanceof Consensus(_, long stamp)) {
             stamps.put(List.of(member, message.to()), stamp);
-          }
-          if (message instanceof Consensus(AppendRequest m, _)) {
-            appended.merge(
-                new Leadership(member, m.term()), m.prevIndex() + m.entries().size(), Math::max);
           }
           return message instanceof Consensus(var m, long stamp)
               ? new Consensus(instead(m), stamp)

@@ -299,7 +299,8 @@ final class AdminCommand {
       }
       case SKIP_REVISIONS -> {
         long cluster = node.status(StatusRequest.getDefaultInstance()).getClusterId();
-        show(node.skipRevisions(SkipRevisionsRequest.newBuilder().setClusterId(cluster).build()));
+        var skip = SkipRevisionsRequest.newBuilder().setClusterId(cluster).build();
+        out.printf("the cluster goes on at revision %d%n", node.skipRevisions(skip).getRevision());
       }
       case RECOVER -> show(recover(node, id(parameters), bump(given.text(BUMP.name()))));
     }
@@ -368,6 +369,9 @@ final class AdminCommand {
     }
     if (!status.getAbstention().isEmpty()) {
       out.printf("abstains     %s%n", status.getAbstention());
+    }
+    if (!status.getQuorumWait().isEmpty()) {
+      out.printf("no quorum    %s%n", status.getQuorumWait());
     }
     status.getOtherHistoriesList().forEach(history -> out.printf("set aside    %s%n", history));
     if (status.getMemberId() != 0) {
