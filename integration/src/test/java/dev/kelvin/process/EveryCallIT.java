@@ -114,7 +114,7 @@ class EveryCallIT {
       """
       {"key": "aw==", "name": "aw==", "lease": 7, "ID": 7, "TTL": 600, "compare": [{"key": "aw=="}],
        "create_request": {"key": "aw=="}, "leader": {"name": "aw==", "key": "aw==", "rev": 1, "lease": 7},
-       "peerURLs": ["http://127.0.0.1:1"], "peer_urls": ["http://127.0.0.1:1"], "incarnation": 1, "format": 8,
+       "peerURLs": ["http://127.0.0.1:1"], "peer_urls": ["http://127.0.0.1:1"], "incarnation": 1, "format": 9,
        "level": "info", "routing": {"forwarded": true}}""";
 
   private static final Pattern REFUSAL =

@@ -76,6 +76,7 @@ class RestoredDisksIT {
       var oldest = cluster.nodes.getFirst();
       cluster.nodes.get(1).start();
       newest.start().awaitOutput("the cluster waits for " + oldest.name);
+      awaitClientPort(newest);
 
       try (var watcher = new WatchClient(newest.clientAddress(), true, false)) {
         watcher.watch("", lostRevision + 1);
@@ -268,8 +269,13 @@ class RestoredDisksIT {
     return node.storeDirectory().resolveSibling("raft/witness").toFile().lastModified();
   }
 
+  private static void awaitClientPort(NodeProcess node) {
+    node.await("its ports", LIMIT, () -> node.httpStatus("/livez") == 200);
+    node.awaitOutput("Serving: etcd API");
+  }
+
   private static void awaitAbstention(NodeProcess node) {
-    node.await("its port", LIMIT, () -> node.httpStatus("/livez") == 200);
+    awaitClientPort(node);
     var read = Kv.range("day").toBuilder().setSerializable(true).build();
     var refusal = assertThrows(StatusRuntimeException.class, () -> node.kv().range(read));
     assertEquals(ApiError.ABSTAINING.text(), refusal.getStatus().getDescription());

@@ -70,7 +70,7 @@ public final class ClusterRecovery {
   }
 
   /** Returns the members as a recovery would find them, and changes nothing. */
-  static ClusterState membersAtEnd(DurableLog log, Store store, long survivor) {
+  public static ClusterState membersAtEnd(DurableLog log, Store store, long survivor) {
     var cluster = store.cluster();
     long next = store.applied().index() + 1;
     while (next <= log.lastIndex()) {

@@ -1,12 +1,13 @@
 package dev.kelvin.runtime;
 
 import dev.kelvin.admin.AdminClient;
+import dev.kelvin.admin.ClusterRecovery;
 import dev.kelvin.config.NodeConfig;
 import dev.kelvin.datadir.Identity;
 import dev.kelvin.datadir.StartException;
+import dev.kelvin.group.RaftGroup;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.proto.care.StatusResponse;
-import dev.kelvin.store.model.ClusterState;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
@@ -21,7 +22,12 @@ final class CopyCheck {
    * @throws StartException if the same member answers there
    */
   static void refuseBesideOriginal(
-      NodeConfig config, Identity identity, ClusterState cluster, AdminClient others) {
+      NodeConfig config, Identity identity, RaftGroup group, AdminClient others) {
+    var cluster = group.store().cluster();
+    if (cluster.member(identity.memberId()).isEmpty()) {
+      // The store of a young member has made nothing durable yet.
+      cluster = ClusterRecovery.membersAtEnd(group.log(), group.store(), identity.memberId());
+    }
     var own = config.advertisedAddresses().peerUrlsOf(identity.memberId(), cluster);
     var listed =
         cluster
@@ -38,7 +44,9 @@ final class CopyCheck {
         listed.get(), answer::complete, _ -> answer.complete(StatusResponse.getDefaultInstance()));
     var status = answer.join();
     // The old address can lead to this node, too.
-    if (status.getMemberId() == identity.memberId() && !own.contains(status.getPeerUrl())) {
+    if (status.getClusterId() == identity.clusterId()
+        && status.getMemberId() == identity.memberId()
+        && !own.contains(status.getPeerUrl())) {
       throw new StartException(
           "%s is a copy of the data of member %016x (%s), which runs at %s; give this node its own data, or stop that one first"
               .formatted(

@@ -209,7 +209,7 @@ public final class NodeRuntime extends NodeView implements AutoCloseable {
       }
       var opened = open(identity());
       try {
-        CopyCheck.refuseBesideOriginal(config, identity(), opened.store().cluster(), others);
+        CopyCheck.refuseBesideOriginal(config, identity(), opened, others);
       } catch (StartException e) {
         opened.close();
         throw e;
