@@ -28,7 +28,7 @@ final class CheckedReads extends OtherReads {
           @Override
           public void reached() {
             long applied = store.applied().index();
-            if (applied < needed) {
+            if (applied < needed && !invariants.allowsForks()) {
               throw new Violation(
                   "read index",
                   "member %d reads at entry %d, but %d was applied before"

@@ -101,9 +101,9 @@ final class Invariants {
     commands.forEach((index, data) -> reader.accept(data, log.get(index).term));
   }
 
-  /** The highest index that any node has applied; 0 if that may be lost. */
+  /** The highest index that any node has applied. */
   long appliedIndex() {
-    return forks ? 0 : appliedIndex;
+    return appliedIndex;
   }
 
   long clusterIndex() {
