@@ -89,7 +89,6 @@ class ApplicationsIT {
         assertEquals(holders, holders(kv), operation.getKey());
       }
 
-      awaitSpread();
       ticks.shutdown();
       kv.put(bytes("tick"), bytes(Crowd.LAST)).join();
       kv.put(bytes("quiet/setting"), bytes(Crowd.LAST)).join();
@@ -241,19 +240,5 @@ class ApplicationsIT {
     var metrics =
         SCENARIO.kubectl("exec %s -- wget -q -O - http://127.0.0.1:2381/metrics".formatted(pod));
     return Integer.parseInt(metrics.replaceFirst("(?s).*\nkelvin_connections (\\d+).*", "$1"));
-  }
-
-  private void awaitSpread() {
-    var took = Stopwatch.start();
-    var even =
-        Await.until(
-            "each member is within a fifth of the mean",
-            PATIENCE.multipliedBy(2),
-            this::connections,
-            counts -> {
-              double mean = counts.stream().mapToInt(count -> count).average().orElseThrow();
-              return counts.stream().allMatch(count -> Math.abs(count - mean) <= mean / 5);
-            });
-    System.out.printf("spread: %s, connections %s%n", took, even);
   }
 }

@@ -47,6 +47,10 @@ class DrainIT {
         .count();
   }
 
+  private static double moved(NodeProcess node) {
+    return Scrape.of(node).sum("kelvin_connections_moved_total");
+  }
+
   private static int gatewayStatus(NodeProcess node) throws IOException, InterruptedException {
     var range =
         HttpRequest.newBuilder(URI.create("http://%s/v3/kv/range".formatted(node.clientAddress())))
@@ -79,6 +83,8 @@ class DrainIT {
               node.care().status(StatusRequest.getDefaultInstance()).getDrain()
                   == DrainState.DRAINED);
       node.await("its clients have left", LIMIT, () -> connected(channels) == 0);
+      assertTrue(moved(node) >= CLIENTS);
+      assertEquals(0, moved(cluster.nodes.getFirst()));
       Kv.put(node, "still", "served");
       node.await("it is ready again", LIMIT, () -> node.httpStatus("/readyz") == 200);
       channels.forEach(ManagedChannel::shutdownNow);

@@ -9,28 +9,22 @@ import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.store.Reader;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.task.PeriodicTask;
-import dev.kelvin.transport.ClientConnections;
-import dev.kelvin.transport.Spreading;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a member does about its clients besides answering them: it follows the holders of leases,
- * and spreads connections. This can wait for the disk, so it has threads of its own.
+ * What a member does about its clients besides answering them: it follows the holders of leases.
+ * This can wait for the disk, so it has threads of its own.
  */
 @NullMarked
 public final class ClientUpkeep implements AutoCloseable {
   private final MemberReports reports;
   private final LeaseHolders holders;
   private final ExpiryLog expiries;
-  private final ConnectionSpreader spreader;
-  private final boolean spreads;
-  private final LongAdder movedConnections = new LongAdder();
   private final ScheduledThreadPoolExecutor threads =
       new ScheduledThreadPoolExecutor(
           2,
@@ -43,15 +37,11 @@ public final class ClientUpkeep implements AutoCloseable {
       Reader reader,
       Supplier<ClusterState> cluster,
       Consumer<PeerMessage> transport,
-      boolean spreads,
       LongSupplier clockMillis) {
-    this.spreads = spreads;
-    reports =
-        new MemberReports(self, transport, cluster, ClientConnections.PROCESS::counts, clockMillis);
+    reports = new MemberReports(self, transport, cluster, clockMillis);
     long maxSightings = MemoryPlan.PROCESS.heapBytes() / 32 / LeaseHolders.SIGHTING_BYTES;
     holders = new LeaseHolders(self, status, reader, cluster, reports, maxSightings);
     expiries = new ExpiryLog(holders, clockMillis);
-    spreader = new ConnectionSpreader(self, status, cluster, reports, movedConnections);
   }
 
   void receive(PeerMessage.Report report) {
@@ -62,15 +52,10 @@ public final class ClientUpkeep implements AutoCloseable {
   void start() {
     var _ =
         PeriodicTask.start(
-            threads, MemberReports.PERIOD_MILLIS, "The report of connections", reports::announce);
+            threads, MemberReports.PERIOD_MILLIS, "The sign of life", reports::announce);
     var _ =
         PeriodicTask.start(
             threads, LeaseHolders.PERIOD_MILLIS, "The survey of leases", holders::step);
-    if (spreads) {
-      var _ =
-          PeriodicTask.start(
-              threads, Spreading.PERIOD_MILLIS, "The spreading of connections", spreader::step);
-    }
   }
 
   public LeaseHolders holders() {
@@ -79,10 +64,6 @@ public final class ClientUpkeep implements AutoCloseable {
 
   public ExpiryLog expiries() {
     return expiries;
-  }
-
-  public long movedConnections() {
-    return movedConnections.sum();
   }
 
   @Override

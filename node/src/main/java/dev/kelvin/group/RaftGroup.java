@@ -298,13 +298,7 @@ public final class RaftGroup implements AutoCloseable {
     var lessor = new Lessor(replica, store, leaderTasks, clock, electionMillis);
     var clients =
         new ClientUpkeep(
-            identity.memberId(),
-            replica::status,
-            store,
-            store::cluster,
-            transport::send,
-            config.clients().spreadConnections(),
-            clock);
+            identity.memberId(), replica::status, store, store::cluster, transport::send, clock);
     replica.listenForReports(clients::receive);
     lessor.explainWith(clients.expiries());
     store.listen(lessor.andThen(clients.holders()));

@@ -1,7 +1,6 @@
 package dev.kelvin.peer;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.kelvin.proto.report.ConnectionCounts;
 import dev.kelvin.proto.report.MemberReport;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.Member;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Exchanges reports about clients with the other members. Any report can get lost, so only
- * explanations and the spread of connections may depend on them. Thread-safe.
+ * explanations may depend on them. Thread-safe.
  */
 @NullMarked
 public final class MemberReports {
@@ -30,14 +29,12 @@ public final class MemberReports {
    *
    * @param sinceMillis since when it has done so without a break
    */
-  public record Presence(
-      long process, long sinceMillis, long lastMillis, ConnectionCounts connections) {}
+  public record Presence(long process, long sinceMillis, long lastMillis) {}
 
   private final long self;
   private final long process = ThreadLocalRandom.current().nextLong();
   private final Consumer<PeerMessage> transport;
   private final Supplier<ClusterState> cluster;
-  private final Supplier<ConnectionCounts> connections;
   private final LongSupplier clockMillis;
   private final Map<Long, Presence> members = new ConcurrentHashMap<>();
 
@@ -45,21 +42,18 @@ public final class MemberReports {
       long self,
       Consumer<PeerMessage> transport,
       Supplier<ClusterState> cluster,
-      Supplier<ConnectionCounts> connections,
       LongSupplier clockMillis) {
     this.self = self;
     this.transport = transport;
     this.cluster = cluster;
-    this.connections = connections;
     this.clockMillis = clockMillis;
   }
 
-  /** Tells all members the number of connections. Call this every {@link #PERIOD_MILLIS}. */
+  /** Tells all members that this one runs. Call this every {@link #PERIOD_MILLIS}. */
   public void announce() {
     var ids = cluster.get().members().stream().map(Member::id).toList();
     members.keySet().retainAll(ids);
-    var report =
-        MemberReport.newBuilder().setProcess(process).setConnections(connections.get()).build();
+    var report = MemberReport.newBuilder().setProcess(process).build();
     note(self, report);
     send(report);
   }
@@ -78,7 +72,7 @@ public final class MemberReports {
   public MemberReport receive(PeerMessage.Report message) {
     try {
       var report = MemberReport.parseFrom(message.report());
-      if (report.hasConnections()) {
+      if (report.getProcess() != 0) {
         note(message.from(), report);
       }
       return report;
@@ -94,8 +88,7 @@ public final class MemberReports {
             .filter(known -> known.process == report.getProcess())
             .map(Presence::sinceMillis)
             .orElse(now);
-    members.put(
-        member, new Presence(report.getProcess(), sinceMillis, now, report.getConnections()));
+    members.put(member, new Presence(report.getProcess(), sinceMillis, now));
   }
 
   /** Empty if the member is down or cut off. */

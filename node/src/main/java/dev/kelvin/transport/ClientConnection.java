@@ -118,7 +118,7 @@ public final class ClientConnection extends ChannelDuplexHandler {
     }
   }
 
-  boolean isStreaming() {
+  private boolean isStreaming() {
     synchronized (all) {
       return streams > 0;
     }

@@ -6,7 +6,6 @@ import dev.kelvin.memory.MemoryPool;
 import dev.kelvin.memory.Pool;
 import dev.kelvin.memory.Reservation;
 import dev.kelvin.owner.Owner;
-import dev.kelvin.proto.report.ConnectionCounts;
 import dev.kelvin.task.RepeatedWarning;
 import io.netty.channel.Channel;
 import java.util.ArrayList;
@@ -306,20 +305,8 @@ public final class ClientConnections {
     return streaming.sizeOf(owner) + others.sizeOf(owner);
   }
 
-  public synchronized ConnectionCounts counts() {
-    return ConnectionCounts.newBuilder()
-        .setAll(size())
-        .setStreaming(streaming.size())
-        .setDraining(ClientDrain.PROCESS.isOn())
-        .build();
-  }
-
   synchronized List<ClientConnection> all() {
     return Stream.concat(streaming.all(), others.all()).toList();
-  }
-
-  public List<GrpcConnection> ofGrpc() {
-    return all().stream().flatMap(connection -> connection.grpc().stream()).toList();
   }
 
   public synchronized int size() {

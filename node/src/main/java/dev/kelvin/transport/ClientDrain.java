@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -41,6 +42,7 @@ public final class ClientDrain {
   private final ClientConnections connections;
   private final AtomicReference<DrainState> state = new AtomicReference<>(DrainState.SERVING);
   private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+  private final LongAdder moved = new LongAdder();
   private volatile boolean stopping;
 
   private ClientDrain(ClientConnections connections) {
@@ -88,6 +90,21 @@ public final class ClientDrain {
     var _ = stopped.thenRun(action);
   }
 
+  /** Sends all clients of gRPC away that have made calls, because this member serves no more. */
+  public void dismissAtOnce() {
+    for (var connection : connections.all()) {
+      if (connection.grpc().isPresent() && connection.isDismissible()) {
+        connection.goAway();
+        connection.endStreams();
+        moved.increment();
+      }
+    }
+  }
+
+  public long movedConnections() {
+    return moved.sum();
+  }
+
   private void dismiss(int spared, Duration maxTime) {
     var used = new ArrayList<>(connections.all());
     used.removeIf(connection -> !connection.isDismissible());
@@ -103,6 +120,7 @@ public final class ClientDrain {
     for (int i = 0; i < leaving + ahead; i++) {
       if (i < leaving) {
         used.get(i).goAway();
+        moved.increment();
       }
       if (i >= ahead) {
         used.get(i - ahead).endStreams();

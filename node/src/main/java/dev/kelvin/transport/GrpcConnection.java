@@ -14,17 +14,9 @@ import org.jspecify.annotations.NullMarked;
  * asking it to connect again. Thread-safe.
  */
 @NullMarked
-public final class GrpcConnection implements Spreading.Connection {
+public final class GrpcConnection {
   private static final AttributeKey<GrpcConnection> KEY =
       AttributeKey.valueOf(GrpcConnection.class, "grpc");
-
-  /** A stream that its client opens again when it ends. */
-  public interface Stream {
-    /** Whether the client would then go on without its application's notice. Can read the disk. */
-    boolean isResumable();
-
-    void endForMove();
-  }
 
   /** What has come of a ping. */
   public enum Echo {
@@ -37,9 +29,8 @@ public final class GrpcConnection implements Spreading.Connection {
 
   private final Channel channel;
   private final ClientConnection counted;
-  private final String host;
   private final Runnable ping;
-  private final Set<Stream> streams = ConcurrentHashMap.newKeySet(2);
+  private final Set<Runnable> streamEnds = ConcurrentHashMap.newKeySet(2);
   private volatile long pingedNanos = System.nanoTime();
   private volatile boolean called;
   private volatile boolean moved;
@@ -48,7 +39,6 @@ public final class GrpcConnection implements Spreading.Connection {
     this.channel = channel;
     this.counted = counted;
     this.ping = ping;
-    host = ClientAddresses.of(channel).getHost();
   }
 
   /**
@@ -102,29 +92,10 @@ public final class GrpcConnection implements Spreading.Connection {
     return queues.isUnacknowledged(channel) ? Echo.UNDELIVERED : Echo.UNANSWERED;
   }
 
-  /** Lets a stream have a say in whether the connection moves. The result takes that back. */
-  public Runnable add(Stream stream) {
-    streams.add(stream);
-    return () -> streams.remove(stream);
-  }
-
-  @Override
-  public String host() {
-    return host;
-  }
-
-  @Override
-  public boolean isStreaming() {
-    return counted.isStreaming();
-  }
-
-  @Override
-  public boolean tryMove() {
-    if (moved || !channel.isOpen() || !streams.stream().allMatch(Stream::isResumable)) {
-      return false;
-    }
-    move();
-    return true;
+  /** Notes how a stream ends when its client is sent away. The result takes that back. */
+  public Runnable addStream(Runnable end) {
+    streamEnds.add(end);
+    return () -> streamEnds.remove(end);
   }
 
   /** Notes that the client uses this connection, and does not just keep it in reserve. */
@@ -134,18 +105,6 @@ public final class GrpcConnection implements Spreading.Connection {
 
   boolean isUsed() {
     return called && !moved;
-  }
-
-  /** Asks a client that has made calls to connect again, because this member serves no more. */
-  public void dismiss() {
-    if (isUsed()) {
-      move();
-    }
-  }
-
-  private void move() {
-    goAway();
-    endStreams();
   }
 
   /** Asks the client to make its new calls on another connection. Its streams go on here. */
@@ -159,6 +118,6 @@ public final class GrpcConnection implements Spreading.Connection {
   }
 
   void endStreams() {
-    onEventLoop(() -> List.copyOf(streams).forEach(Stream::endForMove));
+    onEventLoop(() -> List.copyOf(streamEnds).forEach(Runnable::run));
   }
 }

@@ -17,7 +17,7 @@ public final class IdleMember {
         new ReplicaMeter(() -> 0),
         new StoreMeter(),
         new Lessor(null, null, Runnable::run, () -> 0, 0),
-        new ClientUpkeep(1, null, reader, () -> ClusterState.EMPTY, _ -> {}, false, () -> 0),
+        new ClientUpkeep(1, null, reader, () -> ClusterState.EMPTY, _ -> {}, () -> 0),
         () -> 0,
         () -> 0);
   }

@@ -8,7 +8,6 @@ import dev.kelvin.peer.MemberReports;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.proto.history.LeaseExpiry;
 import dev.kelvin.proto.history.LeaseExpiry.Reason;
-import dev.kelvin.proto.report.ConnectionCounts;
 import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.store.Feed;
 import dev.kelvin.store.SimStoreDirectory;
@@ -48,13 +47,7 @@ class LeaseHoldersTest {
     boolean isCutOff;
 
     Node(long id, long maxSightings) {
-      reports =
-          new MemberReports(
-              id,
-              LeaseHoldersTest.this::send,
-              store::cluster,
-              ConnectionCounts::getDefaultInstance,
-              () -> nowMillis);
+      reports = new MemberReports(id, LeaseHoldersTest.this::send, store::cluster, () -> nowMillis);
       holders =
           new LeaseHolders(
               id,

@@ -5,6 +5,7 @@ import static dev.kelvin.app.metrics.Exposition.Type.COUNTER;
 import dev.kelvin.group.ClientUpkeep;
 import dev.kelvin.proto.history.LeaseExpiry.Reason;
 import dev.kelvin.store.model.LeaseExpiries;
+import dev.kelvin.transport.ClientDrain;
 import java.util.EnumSet;
 import org.jspecify.annotations.NullMarked;
 
@@ -31,7 +32,7 @@ final class ClientMetrics {
         clients.holders().overdueLeases());
     page.counter(
         "kelvin_connections_moved_total",
-        "Connections whose clients were asked to connect again, to spread them.",
-        clients.movedConnections());
+        "Connections whose clients were asked to connect again, because this member leaves.",
+        ClientDrain.PROCESS.movedConnections());
   }
 }

@@ -82,7 +82,7 @@ public enum ServerOption {
       "spread-connections",
       "true|false",
       "true",
-      "Ask some clients to connect again while other members have fewer connections."),
+      "After SIGTERM, ask the clients to connect to other members a few at a time."),
   GRPC_KEEPALIVE_MIN_TIME(
       "grpc-keepalive-min-time",
       "DURATION",

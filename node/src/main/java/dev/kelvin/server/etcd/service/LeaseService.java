@@ -83,10 +83,10 @@ public final class LeaseService {
             requests.access(),
             Callers.current(headers),
             answers);
-    var movable = OpenStreams.offerMove(opened, headers, opened::hasTimeToMove);
+    var unregister = OpenStreams.endOnDrain(opened);
     opened.begin(
         () -> {
-          movable.run();
+          unregister.run();
           open.remove(opened);
         });
     open.add(opened, needsLeader);

@@ -91,12 +91,12 @@ public final class WatchService {
     var ticks =
         PeriodicTask.start(
             timer, interval + jitter, "A watch's progress notification", opened::progressDue);
-    var movable = OpenStreams.offerMove(opened, headers, stream.get()::isResumable);
+    var unregister = OpenStreams.endOnDrain(opened);
     opened.begin(
         stream.get(),
         () -> {
           ticks.cancel(false);
-          movable.run();
+          unregister.run();
           open.remove(opened);
         });
     open.add(opened, needsLeader);

@@ -36,9 +36,6 @@ public final class KeepAliveCall extends ServerCall.Listener<byte[]>
    */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /** A client takes up to a second to renew on a new stream. */
-  private static final long MIN_MOVABLE_TTL_SECONDS = 5;
-
   private final GrpcStream http2 = GrpcStream.current();
   private final RequestWindow window;
   private final Executor executor;
@@ -70,8 +67,6 @@ public final class KeepAliveCall extends ServerCall.Listener<byte[]>
 
   /** Null before the first renewal. */
   private Holder holder;
-
-  private volatile boolean hasShortLease;
 
   public KeepAliveCall(
       ServerCall<byte[], byte[]> call,
@@ -181,9 +176,6 @@ public final class KeepAliveCall extends ServerCall.Listener<byte[]>
           @Override
           public void done(LeaseQuery.Times known) {
             renewal.granted(known.seconds());
-            if (known.seconds() > 0 && known.seconds() < MIN_MOVABLE_TTL_SECONDS) {
-              hasShortLease = true;
-            }
             outbox.answer(response.setTTL(known.seconds()).build());
             answered();
           }
@@ -195,11 +187,6 @@ public final class KeepAliveCall extends ServerCall.Listener<byte[]>
             answered();
           }
         });
-  }
-
-  /** Whether the leases of this stream outlast its move to another member. Any thread. */
-  public boolean hasTimeToMove() {
-    return !hasShortLease;
   }
 
   private void answered() {

@@ -6,14 +6,12 @@ import dev.kelvin.runtime.LocalMember;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.server.etcd.wire.GrpcStream;
 import dev.kelvin.task.PeriodicTask;
-import dev.kelvin.transport.ClientConnections;
+import dev.kelvin.transport.ClientDrain;
 import dev.kelvin.transport.GrpcConnection;
-import io.grpc.Metadata;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.BooleanSupplier;
 
 /**
  * Ends the open streams of clients. When the node stops, their clients get an error that makes them
@@ -31,9 +29,6 @@ public final class OpenStreams {
   private static final long STUCK_MILLIS = 20_000;
 
   private static final long DISMISS_MILLIS = 200;
-
-  private static final Metadata.Key<String> CLIENT_VERSION =
-      Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER);
 
   /** An open stream. It can be ended on any thread, and several times. */
   interface Stream {
@@ -74,7 +69,7 @@ public final class OpenStreams {
   /** Behind a load balancer, a client would otherwise stay here until its leases have expired. */
   private void dismissIfRemoved() {
     if (node.state() == NodeState.REMOVED) {
-      ClientConnections.PROCESS.ofGrpc().forEach(GrpcConnection::dismiss);
+      ClientDrain.PROCESS.dismissAtOnce();
     }
   }
 
@@ -90,27 +85,13 @@ public final class OpenStreams {
   }
 
   /**
-   * Tells the connection of the call that is beginning whether it can move with this stream.
+   * Ends the stream of the call that is beginning when its client is sent away.
    *
    * @return takes that back
    */
-  public static Runnable offerMove(Stream stream, Metadata headers, BooleanSupplier resumable) {
-    // Only Go's client sends this, and only it is known to hide the end of a stream.
-    boolean resumes = headers.containsKey(CLIENT_VERSION);
-    var offer =
-        new GrpcConnection.Stream() {
-          @Override
-          public boolean isResumable() {
-            return resumes && resumable.getAsBoolean();
-          }
-
-          @Override
-          public void endForMove() {
-            stream.end(ApiError.MOVED);
-          }
-        };
+  public static Runnable endOnDrain(Stream stream) {
     return GrpcConnection.of(GrpcStream.current().channel())
-        .map(connection -> connection.add(offer))
+        .map(connection -> connection.addStream(() -> stream.end(ApiError.MOVED)))
         .orElse(() -> {});
   }
 
