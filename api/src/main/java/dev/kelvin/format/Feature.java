@@ -26,7 +26,9 @@ public enum Feature {
   /** A cluster knows the record that says who is primary, and takes events in parts. */
   PRIMARY_RECORD(1, 9, 32),
   /** Members notice disks that went back, and a running cluster can skip revisions. */
-  RESTORED_VOLUMES(1, 10, 0);
+  RESTORED_VOLUMES(1, 10, 0),
+  /** An undo keeps the revision that it reads. */
+  UNDO_PINS(1, 10, 0);
 
   /** The format of new clusters, to which the leader raises all others. */
   public static final int NEWEST_CLUSTER_FORMAT = all(Feature::clusterFormat).max().orElseThrow();

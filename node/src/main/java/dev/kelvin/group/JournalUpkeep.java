@@ -1,6 +1,8 @@
 package dev.kelvin.group;
 
 import dev.kelvin.auth.Principal;
+import dev.kelvin.proto.journal.JournalState;
+import dev.kelvin.proto.journal.UndoPinCommand;
 import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.replica.Replica;
 import dev.kelvin.store.Store;
@@ -14,8 +16,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Proposes time marks on the leader, and decides whether this member has room for what backups
- * hold.
+ * Proposes time marks and the expiry of undos' pins on the leader, and decides whether this member
+ * has room for what backups hold.
  */
 @NullMarked
 final class JournalUpkeep {
@@ -26,6 +28,7 @@ final class JournalUpkeep {
   private final long quotaBytes;
   private final LongSupplier roomBytes;
   private Future<?> marking = CompletableFuture.completedFuture(true);
+  private Future<?> expiring = marking;
 
   /** Takes the size that the store can reach on its disk, and the quota, which is 0 for none. */
   JournalUpkeep(Replica replica, Store store, LongSupplier roomBytes, long quotaBytes) {
@@ -37,6 +40,7 @@ final class JournalUpkeep {
 
   void mark() {
     var journal = store.journal();
+    expireUndoPins(journal);
     if (!Journals.isOn(journal)
         || Journals.isCopy(journal)
         || !Standbys.isPrimary(journal)
@@ -59,6 +63,17 @@ final class JournalUpkeep {
               CommandKind.MARK,
               Principal.NOBODY,
               now.toBuilder().setTimeMillis(System.currentTimeMillis()).build());
+    }
+  }
+
+  private void expireUndoPins(JournalState journal) {
+    long nowMillis = System.currentTimeMillis();
+    if (expiring.isDone()
+        && replica.status().role() == RaftStatus.Role.LEADER
+        && journal.getUndoPinsList().stream()
+            .anyMatch(pin -> Journals.hasExpired(pin, nowMillis))) {
+      var expiry = UndoPinCommand.newBuilder().setExpireMillis(nowMillis).build();
+      expiring = OwnProposals.propose(replica, CommandKind.UNDO_PIN, Principal.NOBODY, expiry);
     }
   }
 

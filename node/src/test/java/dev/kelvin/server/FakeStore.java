@@ -141,6 +141,7 @@ public final class FakeStore implements Reader {
             STANDBY,
             INSTALL,
             SKIP_REVISIONS,
+            UNDO_PIN,
             LEASE_EXPIRE,
             LEASE_CHECKPOINT ->
             throw new IllegalArgumentException("not a request of a client");
@@ -442,7 +443,7 @@ public final class FakeStore implements Reader {
   }
 
   @Override
-  public Outcome history(Function<Past, Outcome> work) {
+  public <T> T history(Function<Past, T> work) {
     throw new UnsupportedOperationException();
   }
 

@@ -2,6 +2,7 @@ package dev.kelvin.auth;
 
 import com.google.protobuf.ByteString;
 import dev.kelvin.proto.authpb.Permission;
+import dev.kelvin.request.KeyPrefix;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -67,6 +68,22 @@ public final class KeyRanges {
     }
     var keys = new KeyRanges(merged);
     return keys.contains(ByteString.EMPTY, ByteString.copyFrom(ZERO)) ? ALL : keys;
+  }
+
+  /** Returns the keys that have none of some prefixes, which are sorted and do not overlap. */
+  public static KeyRanges outside(List<ByteString> prefixes) {
+    var gaps = new ArrayList<Range>();
+    var start = new byte[0];
+    for (var prefix : prefixes) {
+      if (isBefore(start, prefix.toByteArray())) {
+        gaps.add(new Range(start, prefix.toByteArray()));
+      }
+      start = Range.end(start, new KeyPrefix(prefix).end());
+    }
+    if (start != null) {
+      gaps.add(new Range(start, null));
+    }
+    return new KeyRanges(gaps);
   }
 
   /** Whether an end, which may be null, is before a key. */

@@ -21,6 +21,7 @@ import dev.kelvin.proto.etcdserverpb.SnapshotRequest;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.history.EventsRequest;
 import dev.kelvin.proto.history.VersionsRequest;
+import dev.kelvin.proto.undo.UndoRequest;
 import dev.kelvin.proto.v3electionpb.CampaignRequest;
 import dev.kelvin.proto.v3electionpb.LeaderRequest;
 import dev.kelvin.proto.v3electionpb.ProclaimRequest;
@@ -93,6 +94,7 @@ public record Description(
               changed.getQuestionsList().stream()
                   .map(question -> get(question, question.getKey(), ONE))
                   .toList());
+      case UndoRequest undo -> undo(undo);
       case SnapshotRequest _ -> prefix(Right.ROOT, Action.GET, request, ByteString.EMPTY);
       default -> Administration.describe(request);
     };
@@ -127,6 +129,19 @@ public record Description(
   private static Description claim(MessageLite request, ByteString name) {
     var keys = prefix(Right.KEYS, Action.PUT, request, name).keys;
     return new Description(Kind.CLAIM, Right.KEYS, keys, Map.of());
+  }
+
+  private static Description undo(UndoRequest request) {
+    var prefix = request.getPrefix();
+    var reads =
+        request.getKeysCount() == 0
+            ? List.of(get(request, prefix, new KeyPrefix(prefix).end()))
+            : request.getKeysList().stream().map(key -> get(request, key, ONE)).toList();
+    var keys = new ArrayList<>(reads);
+    if (request.getWrite()) {
+      reads.forEach(read -> keys.add(new Keys(Action.PUT, read.key(), read.end(), false, request)));
+    }
+    return of(Right.KEYS, keys);
   }
 
   private static void add(MessageLite part, boolean onFailure, List<Keys> keys) {

@@ -87,7 +87,7 @@ public interface Reader extends KeyReader, LeaseReader, ChangeReader {
   Outcome digest(long keysRevision);
 
   /** Reads the past, as one state of the store has it. */
-  Outcome history(Function<Past, Outcome> work);
+  <T> T history(Function<Past, T> work);
 
   /** Lists folders, their sizes, or leases, as one state of the store has them. */
   Outcome catalog(Function<Catalog, Outcome> work);

@@ -77,6 +77,7 @@ public final class SnapshotReplay implements AutoCloseable {
           original.toBuilder()
               .clearHolds()
               .clearExpiredHolds()
+              .clearUndoPins()
               .setStandby(original.getStandby().toBuilder().clearRole())
               .setMigration(MigrationState.newBuilder().setPhase(MigrationPhase.FOLLOWING))
               .build();

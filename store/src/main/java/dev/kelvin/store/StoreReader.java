@@ -171,7 +171,7 @@ public abstract sealed class StoreReader implements Reader permits Store {
   }
 
   @Override
-  public Outcome history(Function<Past, Outcome> work) {
+  public <T> T history(Function<Past, T> work) {
     return live.read(source -> work.apply(new JournalRows(source)));
   }
 

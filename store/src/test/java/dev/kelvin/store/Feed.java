@@ -15,6 +15,7 @@ import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.proto.history.HoldRequest;
 import dev.kelvin.proto.history.Mark;
+import dev.kelvin.proto.journal.UndoPinCommand;
 import dev.kelvin.proto.migration.ReplayRequest;
 import dev.kelvin.proto.tenant.TenantCommand;
 import dev.kelvin.proto.users.AuthCommand;
@@ -125,6 +126,7 @@ public final class Feed implements StateMachine.Listener {
           case TenantCommand _ -> CommandKind.TENANT;
           case Mark _ -> CommandKind.MARK;
           case HoldRequest _ -> CommandKind.HOLD;
+          case UndoPinCommand _ -> CommandKind.UNDO_PIN;
           case ReplayRequest _ -> CommandKind.REPLAY;
           default -> throw new IllegalArgumentException(request.getClass().getName());
         };

@@ -95,7 +95,8 @@ public final class Alarms {
           TENANT,
           STANDBY,
           INSTALL,
-          SKIP_REVISIONS ->
+          SKIP_REVISIONS,
+          UNDO_PIN ->
           false;
     };
   }

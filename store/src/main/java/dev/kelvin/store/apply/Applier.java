@@ -28,6 +28,7 @@ import dev.kelvin.proto.history.Author;
 import dev.kelvin.proto.history.HoldRequest;
 import dev.kelvin.proto.history.Mark;
 import dev.kelvin.proto.journal.JournalState;
+import dev.kelvin.proto.journal.UndoPinCommand;
 import dev.kelvin.proto.migration.ReplayRequest;
 import dev.kelvin.proto.standby.InstallRequest;
 import dev.kelvin.proto.standby.StandbyCommand;
@@ -201,6 +202,7 @@ public final class Applier {
             case INSTALL -> roles().refuse(parse(InstallRequest.parser(), command));
             case SKIP_REVISIONS ->
                 roles().skipRevisions(parse(SkipRevisionsCommand.parser(), command));
+            case UNDO_PIN -> journal.undoPins.run(parse(UndoPinCommand.parser(), command), state);
             case MEMBER -> member(command.payload().toByteArray());
             // Parts of it are stored, and other releases store their unknown fields, too.
             case AUTH -> changeUsers(AuthCommand.parseFrom(command.payload()));
@@ -217,7 +219,7 @@ public final class Applier {
     var refusal =
         switch (command.kind()) {
           case AUTH, HOLD, REPLAY, STANDBY, INSTALL -> auth.admin(client);
-          case MEMBER, ALARM, TENANT, SKIP_REVISIONS -> null;
+          case MEMBER, ALARM, TENANT, SKIP_REVISIONS, UNDO_PIN -> null;
           case COMPACT -> journal.roleRefusal();
           default ->
               journal.isCopy() && Alarms.changes(command)

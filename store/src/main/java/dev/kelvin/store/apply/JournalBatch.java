@@ -33,6 +33,7 @@ final class JournalBatch {
   private final JournalState.Builder state;
   private final RowBatch rows;
   final HoldBatch holds;
+  final UndoPinBatch undoPins;
   final StagedGroup group;
   final AuthorBatch authors;
 
@@ -40,6 +41,7 @@ final class JournalBatch {
     state = before.toBuilder();
     this.rows = rows;
     holds = new HoldBatch(state, rows);
+    undoPins = new UndoPinBatch(state);
     group = new StagedGroup(state, rows);
     authors = new AuthorBatch(state, rows);
   }

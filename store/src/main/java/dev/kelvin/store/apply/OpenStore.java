@@ -397,12 +397,11 @@ public final class OpenStore {
 
   /** Returns the revision up to which compacted rows may be removed now. */
   private static long removable(Meta meta, boolean holding) {
-    return holding
-        ? Math.min(meta.compact(), Journals.heldRevision(meta.journal()))
-        : meta.compact();
+    long unpinned = Math.min(meta.compact(), Journals.undoRevision(meta.journal()));
+    return holding ? Math.min(unpinned, Journals.heldRevision(meta.journal())) : unpinned;
   }
 
-  /** Returns the last compaction of which nothing is left but what a backup holds. */
+  /** Returns the last compaction of which nothing is left but what backups and undos hold. */
   public long finishedCompaction(boolean holding) {
     var now = meta;
     long done = housekeeping.done();

@@ -64,6 +64,7 @@ public final class CommandCodec {
       case STANDBY -> ofRoleChange(payload);
       case INSTALL -> ofInstall(payload);
       case SKIP_REVISIONS -> Feature.RESTORED_VOLUMES.commandVersion();
+      case UNDO_PIN -> Feature.UNDO_PINS.commandVersion();
       case AUTH -> Feature.USERS.commandVersion();
       default -> client.isNobody() ? 1 : Feature.USERS.commandVersion();
     };
@@ -260,6 +261,9 @@ public final class CommandCodec {
     }
     if (journal.getStandby().hasRecord()) {
       needed = Feature.PRIMARY_RECORD.commandVersion();
+    }
+    if (journal.getUndoPinsCount() > 0) {
+      needed = Feature.UNDO_PINS.commandVersion();
     }
     return version < needed ? ApiError.FORMAT_TOO_NEW : null;
   }

@@ -53,7 +53,9 @@ public enum CommandKind {
   /** kelvin.standby.v1.InstallRequest. */
   INSTALL(24),
   /** kelvin.care.v1.SkipRevisionsCommand. Needs format version 10. */
-  SKIP_REVISIONS(25);
+  SKIP_REVISIONS(25),
+  /** kelvin.journal.v1.UndoPinCommand. Needs format version 10. */
+  UNDO_PIN(26);
 
   private final int code;
 

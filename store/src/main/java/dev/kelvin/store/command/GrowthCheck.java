@@ -48,7 +48,8 @@ public final class GrowthCheck {
           TENANT,
           STANDBY,
           INSTALL,
-          SKIP_REVISIONS ->
+          SKIP_REVISIONS,
+          UNDO_PIN ->
           false;
     };
   }

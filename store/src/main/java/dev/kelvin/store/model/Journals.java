@@ -3,6 +3,7 @@ package dev.kelvin.store.model;
 import dev.kelvin.format.Feature;
 import dev.kelvin.proto.journal.JournalState;
 import dev.kelvin.proto.journal.JournalStateOrBuilder;
+import dev.kelvin.proto.journal.UndoPin;
 import dev.kelvin.proto.migration.MigrationPhase;
 import org.jspecify.annotations.NullMarked;
 
@@ -10,6 +11,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Journals {
   public static final JournalState NONE = JournalState.getDefaultInstance();
+
+  /** How long a pin outlasts the last renewal by its undo. */
+  public static final long UNDO_PIN_MILLIS = 600_000;
 
   private Journals() {}
 
@@ -49,5 +53,18 @@ public final class Journals {
         .mapToLong(hold -> hold.getPosition().getRevision())
         .min()
         .orElse(Long.MAX_VALUE);
+  }
+
+  /** Returns the oldest revision that an undo has pinned, or {@link Long#MAX_VALUE}. */
+  public static long undoRevision(JournalStateOrBuilder state) {
+    return state.getUndoPinsList().stream()
+        .mapToLong(UndoPin::getRevision)
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  /** A pin from a clock that is far ahead must not last for longer. */
+  public static boolean hasExpired(UndoPin pin, long nowMillis) {
+    return Math.abs(nowMillis - pin.getTimeMillis()) > UNDO_PIN_MILLIS;
   }
 }

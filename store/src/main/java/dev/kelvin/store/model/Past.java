@@ -1,5 +1,6 @@
 package dev.kelvin.store.model;
 
+import com.google.protobuf.ByteString;
 import dev.kelvin.proto.history.ChangesRequest;
 import dev.kelvin.proto.history.EventsRequest;
 import dev.kelvin.proto.history.VersionsRequest;
@@ -27,4 +28,11 @@ public interface Past {
   Outcome versions(VersionsRequest request);
 
   Outcome events(EventsRequest request);
+
+  /**
+   * Opens the versions of the keys before an end. The caller closes them within this state.
+   *
+   * @param rangeEnd as in the API, and not empty
+   */
+  KeyHistories keys(ByteString rangeEnd);
 }

@@ -1,5 +1,6 @@
 package dev.kelvin.store.scan;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import com.google.protobuf.util.Timestamps;
@@ -14,6 +15,7 @@ import dev.kelvin.proto.history.VersionsRequest;
 import dev.kelvin.proto.history.VersionsResponse;
 import dev.kelvin.proto.journal.JournalStateOrBuilder;
 import dev.kelvin.store.model.Journals;
+import dev.kelvin.store.model.KeyHistories;
 import dev.kelvin.store.model.Outcome;
 import dev.kelvin.store.model.Past;
 import dev.kelvin.store.model.Standbys;
@@ -110,6 +112,11 @@ public final class JournalRows implements Past {
     }
     return new Outcome.Done(
         page.setRole(meta.journal().getStandby().getRole()).setNow(now).build());
+  }
+
+  @Override
+  public KeyHistories keys(ByteString rangeEnd) {
+    return new KeyHistoryRows(source, rangeEnd);
   }
 
   @Override

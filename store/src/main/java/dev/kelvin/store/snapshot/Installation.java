@@ -170,6 +170,7 @@ public final class Installation {
             .setClusterFormat(old.meta().journal().getClusterFormat())
             .clearHolds()
             .clearExpiredHolds()
+            .clearUndoPins()
             .clearMigration()
             .setCompactsForSpace(old.meta().journal().getCompactsForSpace())
             .setStandby(standby);
