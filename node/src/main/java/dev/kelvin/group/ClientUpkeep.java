@@ -5,14 +5,14 @@ import dev.kelvin.lease.LeaseHolders;
 import dev.kelvin.memory.MemoryPlan;
 import dev.kelvin.peer.MemberReports;
 import dev.kelvin.peer.PeerMessage;
+import dev.kelvin.proto.report.DiskSizes;
 import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.store.Reader;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.task.PeriodicTask;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -36,23 +36,30 @@ public final class ClientUpkeep implements AutoCloseable {
       Supplier<RaftStatus> status,
       Reader reader,
       Supplier<ClusterState> cluster,
-      Consumer<PeerMessage> transport,
-      LongSupplier clockMillis) {
-    reports = new MemberReports(self, transport, cluster, clockMillis);
+      MemberReports reports) {
+    this.reports = reports;
     long maxSightings = MemoryPlan.PROCESS.heapBytes() / 32 / LeaseHolders.SIGHTING_BYTES;
     holders = new LeaseHolders(self, status, reader, cluster, reports, maxSightings);
-    expiries = new ExpiryLog(holders, clockMillis);
+    expiries = new ExpiryLog(holders, reports::nowMillis);
   }
 
-  void receive(PeerMessage.Report report) {
+  void receive(PeerMessage.Report message, BiConsumer<Long, DiskSizes> disks) {
     long arrivedMillis = reports.nowMillis();
-    threads.execute(() -> holders.hear(report.from(), reports.receive(report), arrivedMillis));
+    threads.execute(
+        () -> {
+          var report = reports.receive(message);
+          holders.hear(message.from(), report, arrivedMillis);
+          disks.accept(message.from(), report.getDisk());
+        });
   }
 
-  void start() {
+  void start(Supplier<DiskSizes> disk) {
     var _ =
         PeriodicTask.start(
-            threads, MemberReports.PERIOD_MILLIS, "The sign of life", reports::announce);
+            threads,
+            MemberReports.PERIOD_MILLIS,
+            "The sign of life",
+            () -> reports.announce(disk.get()));
     var _ =
         PeriodicTask.start(
             threads, LeaseHolders.PERIOD_MILLIS, "The survey of leases", holders::step);

@@ -12,30 +12,21 @@ import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Standbys;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * Proposes time marks and the expiry of undos' pins on the leader, and decides whether this member
- * has room for what backups hold.
- */
+/** Proposes time marks and the expiry of undos' pins on the leader. */
 @NullMarked
 final class JournalUpkeep {
   static final long PERIOD_MILLIS = 250;
 
   private final Replica replica;
   private final Store store;
-  private final long quotaBytes;
-  private final LongSupplier roomBytes;
   private Future<?> marking = CompletableFuture.completedFuture(true);
   private Future<?> expiring = marking;
 
-  /** Takes the size that the store can reach on its disk, and the quota, which is 0 for none. */
-  JournalUpkeep(Replica replica, Store store, LongSupplier roomBytes, long quotaBytes) {
+  JournalUpkeep(Replica replica, Store store) {
     this.replica = replica;
     this.store = store;
-    this.roomBytes = roomBytes;
-    this.quotaBytes = quotaBytes == 0 ? Long.MAX_VALUE : quotaBytes;
   }
 
   void mark() {
@@ -74,13 +65,6 @@ final class JournalUpkeep {
             .anyMatch(pin -> Journals.hasExpired(pin, nowMillis))) {
       var expiry = UndoPinCommand.newBuilder().setExpireMillis(nowMillis).build();
       expiring = OwnProposals.propose(replica, CommandKind.UNDO_PIN, Principal.NOBODY, expiry);
-    }
-  }
-
-  /** Asks the disk, which can hang. */
-  void checkRoom() {
-    if (store.journal().getHoldsCount() > 0) {
-      store.holdHistory(store.sizeOnDisk() < Math.min(quotaBytes, roomBytes.getAsLong()) / 2);
     }
   }
 }

@@ -25,6 +25,7 @@ import dev.kelvin.log.FileDisk;
 import dev.kelvin.memory.MemoryPlan;
 import dev.kelvin.memory.Pool;
 import dev.kelvin.peer.GrpcTransport;
+import dev.kelvin.peer.MemberReports;
 import dev.kelvin.peer.MessageDelivery;
 import dev.kelvin.peer.PeerAddress;
 import dev.kelvin.peer.PeerChannels;
@@ -58,7 +59,6 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jboss.logging.Logger;
 
@@ -87,7 +87,7 @@ public final class RaftGroup implements AutoCloseable {
   private final LeaseForwarder leases;
   private final ClientUpkeep clients;
   private final Compactor compactor;
-  private final SpaceCompactor spaceCompactor;
+  private final DiskUpkeep disk;
   private final JournalUpkeep journal;
   private final Defragmentation defragmentation;
   private final ReplicaEvents events;
@@ -110,7 +110,7 @@ public final class RaftGroup implements AutoCloseable {
       LeaseForwarder leases,
       ClientUpkeep clients,
       Compactor compactor,
-      SpaceCompactor spaceCompactor,
+      DiskUpkeep disk,
       JournalUpkeep journal,
       Defragmentation defragmentation,
       ReplicaEvents events,
@@ -132,7 +132,7 @@ public final class RaftGroup implements AutoCloseable {
     this.leases = leases;
     this.clients = clients;
     this.compactor = compactor;
-    this.spaceCompactor = spaceCompactor;
+    this.disk = disk;
     this.journal = journal;
     this.defragmentation = defragmentation;
     this.events = events;
@@ -248,38 +248,20 @@ public final class RaftGroup implements AutoCloseable {
     var volume = directory.volume(storage.diskSize());
     LongSupplier room = () -> room(store, volume, storage.reserve());
     LongSupplier clock = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-    var spaceCompactor =
-        new SpaceCompactor(config.autoCompaction(), replica, store, storage.quotaBytes(), clock);
-    var journal = new JournalUpkeep(replica, store, room, storage.quotaBytes());
-    LongConsumer inlining =
-        freeBytes ->
-            store
-                .files()
-                .inlineValues(
-                    store.files().sizes().hasRoomForInlineValues(freeBytes, storage.quotaBytes()));
-    inlining.accept(room.getAsLong() - store.sizeOnDisk());
+    var journal = new JournalUpkeep(replica, store);
     // The reserve keeps merges within a given size. A node that is beyond it gets back only by
     // them.
     var defragmentation =
-        new Defragmentation(
-            store, directory.disk()::getUsableSpace, storage.quotaBytes(), events::fatal);
+        new Defragmentation(store, directory.disk()::getUsableSpace, events::fatal);
+    var disk =
+        new DiskUpkeep(config, replica, store, volume, defragmentation, log::sizeOnDisk, clock);
     var spaceWatch =
         new DiskSpaceMonitor(
             directory.path().toString(),
-            volume::usableBytes,
-            () -> storage.reserve().bytes(store.files().sizes()),
-            replication.logRetentionBytes(),
+            disk::step,
             replica.space(),
-            roomBytes -> {
-              spaceCompactor.measured(roomBytes);
-              defragmentation.look(roomBytes, replica.space().isTight());
-              inlining.accept(roomBytes);
-            },
             () -> {
               replica.trySpaceAgain();
-              if (!spaceCompactor.isOn()) {
-                journal.checkRoom();
-              }
               store.failure().ifPresent(events::fatal);
               // The open files of a deleted directory still take writes. The interrupt comes when
               // the group closes, before its data may be set aside.
@@ -298,8 +280,12 @@ public final class RaftGroup implements AutoCloseable {
     var lessor = new Lessor(replica, store, leaderTasks, clock, electionMillis);
     var clients =
         new ClientUpkeep(
-            identity.memberId(), replica::status, store, store::cluster, transport::send, clock);
-    replica.listenForReports(clients::receive);
+            identity.memberId(),
+            replica::status,
+            store,
+            store::cluster,
+            new MemberReports(identity.memberId(), transport::send, store::cluster, clock));
+    replica.listenForReports(report -> clients.receive(report, disk::receive));
     lessor.explainWith(clients.expiries());
     store.listen(lessor.andThen(clients.holders()));
     // If a leader cannot answer within two election timeouts, another one is elected soon.
@@ -357,7 +343,7 @@ public final class RaftGroup implements AutoCloseable {
         leases,
         clients,
         compactor,
-        spaceCompactor,
+        disk,
         journal,
         defragmentation,
         events,
@@ -429,10 +415,10 @@ public final class RaftGroup implements AutoCloseable {
       transport.members(store.cluster());
     }
     spaceWatch.start();
-    spaceCompactor.start();
+    disk.start();
     watches.start(events::fatal);
     threads.start();
-    clients.start();
+    clients.start(disk::sizes);
     leaderTasks.every(ExpiryLog.PERIOD_MILLIS, clients.expiries()::step);
     leaderTasks.every(LeaseForwarder.PERIOD, leases::step);
     leaderTasks.every(LeaseForwarder.PERIOD, compactor::step);
@@ -468,12 +454,17 @@ public final class RaftGroup implements AutoCloseable {
 
   /** Whether the history gives way to live data. */
   public boolean compactsForSpace() {
-    return spaceCompactor.isOn();
+    return disk.compactsForSpace();
   }
 
   /** The part of the store that would give way to live data; 0 unless {@link #compactsForSpace}. */
   public long reclaimableBytes() {
-    return spaceCompactor.reclaimableBytes();
+    return disk.reclaimableBytes();
+  }
+
+  /** How many bytes of keys and values fit while the history stays from a revision on. */
+  public long roomBytesKeeping(long revision) {
+    return disk.roomBytesKeeping(revision);
   }
 
   public Watches watches() {
@@ -508,7 +499,7 @@ public final class RaftGroup implements AutoCloseable {
   @Override
   public void close() {
     spaceWatch.close();
-    spaceCompactor.close();
+    disk.close();
     defragmentation.close();
     clients.close();
     leases.close();

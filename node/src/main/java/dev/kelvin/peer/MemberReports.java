@@ -1,6 +1,7 @@
 package dev.kelvin.peer;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.kelvin.proto.report.DiskSizes;
 import dev.kelvin.proto.report.MemberReport;
 import dev.kelvin.store.model.ClusterState;
 import dev.kelvin.store.model.Member;
@@ -14,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Exchanges reports about clients with the other members. Any report can get lost, so only
- * explanations may depend on them. Thread-safe.
+ * Exchanges reports about clients and disks with the other members. Any report can get lost or be
+ * late. Thread-safe.
  */
 @NullMarked
 public final class MemberReports {
@@ -49,11 +50,13 @@ public final class MemberReports {
     this.clockMillis = clockMillis;
   }
 
-  /** Tells all members that this one runs. Call this every {@link #PERIOD_MILLIS}. */
-  public void announce() {
+  /**
+   * Tells all members that this one runs, and its sizes. Call this every {@link #PERIOD_MILLIS}.
+   */
+  public void announce(DiskSizes disk) {
     var ids = cluster.get().members().stream().map(Member::id).toList();
     members.keySet().retainAll(ids);
-    var report = MemberReport.newBuilder().setProcess(process).build();
+    var report = MemberReport.newBuilder().setProcess(process).setDisk(disk).build();
     note(self, report);
     send(report);
   }

@@ -1,5 +1,7 @@
 package dev.kelvin.replica;
 
+import java.util.concurrent.atomic.LongAdder;
+
 /**
  * Whether this node is short of disk space. This is so while the space monitor measures less than
  * the reserve, and while a write of the log or the store waits because the disk is full. A leader
@@ -26,12 +28,12 @@ public final class DiskSpace {
   }
 
   private final boolean[] waits = new boolean[Waiting.values().length];
+  private final LongAdder refusals = new LongAdder();
   private volatile boolean belowReserve;
   private volatile boolean tight;
   private volatile long appliedBytes;
   private volatile long limitBytes = Long.MAX_VALUE;
   private volatile boolean makesRoom;
-  private volatile long quotaRoomBytes = Long.MAX_VALUE;
   private volatile boolean anyWaits;
   private volatile boolean entriesWait;
 
@@ -50,21 +52,18 @@ public final class DiskSpace {
     return makesRoom && !isShort();
   }
 
-  /** Reports that a compaction frees space as it is needed, and what the quota leaves meanwhile. */
-  public void makeRoom(long quotaBytesLeft) {
-    quotaRoomBytes = quotaBytesLeft;
-    makesRoom = true;
+  /** Reports whether space is coming back as writes need it. */
+  public void makesRoom(boolean now) {
+    makesRoom = now;
   }
 
-  /** Reports that no space will come back soon. */
-  public void refuseAtLimit() {
-    makesRoom = false;
-    quotaRoomBytes = Long.MAX_VALUE;
+  /** How often a command has found no room. One that waits counts at each try. */
+  public long refusals() {
+    return refusals.sum();
   }
 
-  /** What the quota leaves while this node {@link #makesRoom}. Otherwise its alarm does that. */
-  public long quotaRoomBytes() {
-    return quotaRoomBytes;
+  void refused() {
+    refusals.increment();
   }
 
   /** Whether a write is waiting for disk space now. */

@@ -264,7 +264,12 @@ public final class RaftReplica implements Replica, Transport.Receiver {
   }
 
   private boolean waitsForSpace() {
-    return space.entriesWait() || status().applied() < refusedSnapshotIndex;
+    return space.entriesWait() || lacksRoomForSnapshot();
+  }
+
+  /** Whether this member needs a snapshot, and the disk had no space for the last one. */
+  public boolean lacksRoomForSnapshot() {
+    return status().applied() < refusedSnapshotIndex;
   }
 
   /**

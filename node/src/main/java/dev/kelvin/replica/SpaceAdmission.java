@@ -34,6 +34,7 @@ final class SpaceAdmission {
   /** Counts the command unless it is refused. */
   boolean refuses(byte[] command) {
     if (!hasRoom(0) && GrowthCheck.adds(codec, command)) {
+      space.refused();
       return true;
     }
     admittedBytes += command.length;

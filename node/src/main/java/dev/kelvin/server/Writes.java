@@ -23,6 +23,7 @@ import dev.kelvin.store.command.CommandKind;
 import dev.kelvin.store.command.PutWithTtl;
 import dev.kelvin.store.model.Effort;
 import dev.kelvin.store.model.Lease;
+import dev.kelvin.store.model.RevisionSkips;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -130,13 +131,25 @@ public final class Writes {
   /**
    * Compacts the history. A physical compaction is answered when this node has removed the rows.
    */
-  public void compact(CompactionRequest request, byte[] payload, Exchange exchange) {
+  public void compact(CompactionRequest request, Exchange exchange) {
+    admission.linearizable(request, exchange, () -> compactAsMeant(request, exchange));
+  }
+
+  /** The log has the revision that was meant, so that all releases apply it alike. */
+  private void compactAsMeant(CompactionRequest request, Exchange exchange) {
+    long revision =
+        node.member()
+            .map(member -> RevisionSkips.of(member.reader().journal()))
+            .orElse(RevisionSkips.NONE)
+            .meantByCompaction(request.getRevision());
+    if (revision < Math.min(1, request.getRevision())) {
+      exchange.refuse(ApiError.COMPACTED);
+      return;
+    }
+    var meant = request.toBuilder().setRevision(revision).build();
     var answered =
-        request.getPhysical()
-            ? new PhysicalCompaction(exchange, node, request.getRevision())
-            : exchange;
-    admission.linearizable(
-        request, answered, () -> propose(CommandKind.COMPACT, request, payload, null, answered));
+        request.getPhysical() ? new PhysicalCompaction(exchange, node, revision) : exchange;
+    propose(CommandKind.COMPACT, meant, meant.toByteArray(), null, answered);
   }
 
   public void alarm(AlarmRequest request, byte[] payload, Exchange exchange) {

@@ -17,15 +17,12 @@ import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
 /**
- * Returns the disk space of removed data to the file system: when a user asks for it, and when that
- * data takes too much of the store, of its quota or of its disk. RocksDB also does this, but only
- * when it sees fit. There is one run at a time, in the background.
+ * Returns the disk space of removed data to the file system: when a user asks for it, and when the
+ * {@link DiskRule} does. RocksDB also does this, but only when it sees fit. There is one run at a
+ * time, in the background.
  */
 public final class Defragmentation implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger("kelvin.member");
-
-  /** Less is not worth a run while there is room. */
-  private static final long HARMLESS_BYTES = 64 << 20;
 
   private static final long MEASURE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -36,9 +33,13 @@ public final class Defragmentation implements AutoCloseable {
 
   private static final Optional<ApiError> STOPPED = Optional.of(ApiError.STOPPED);
 
+  /** Measures the bytes that the node can still use. */
+  public interface Usable {
+    long bytes() throws IOException;
+  }
+
   private final Store store;
-  private final DiskSpaceMonitor.Usable usable;
-  private final long quotaBytes;
+  private final Usable usable;
   private final Consumer<Throwable> fatal;
   private final AtomicBoolean running = new AtomicBoolean();
 
@@ -50,21 +51,17 @@ public final class Defragmentation implements AutoCloseable {
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().name("kelvin-defragment").daemon().factory());
 
-  /** The last compaction whose space a run has returned. */
   private volatile long reclaimedRevision;
 
   private final Cooldown retry = new Cooldown(RETRY_SECONDS);
   private long nextMeasureNanos = System.nanoTime();
 
   /**
-   * @param quotaBytes 0 for none
    * @param fatal called when the store cannot go on
    */
-  public Defragmentation(
-      Store store, DiskSpaceMonitor.Usable usable, long quotaBytes, Consumer<Throwable> fatal) {
+  public Defragmentation(Store store, Usable usable, Consumer<Throwable> fatal) {
     this.store = store;
     this.usable = usable;
-    this.quotaBytes = quotaBytes;
     this.fatal = fatal;
   }
 
@@ -79,35 +76,26 @@ public final class Defragmentation implements AutoCloseable {
     return result;
   }
 
-  /**
-   * Starts a run if one is due. For one thread.
-   *
-   * @param roomBytes the usable disk space beyond the reserve
-   * @param tight whether the node needs all the space that it can get
-   */
-  public void look(long roomBytes, boolean tight) {
+  /** The last compaction whose space a run has returned. */
+  public long reclaimedRevision() {
+    return reclaimedRevision;
+  }
+
+  /** Starts a run if one is wanted and can return space. For one thread. */
+  public void look(boolean wanted) {
     long now = System.nanoTime();
     if (now - nextMeasureNanos >= 0) {
       measure();
       nextMeasureNanos = now + Math.max(MEASURE_NANOS, MEASURE_PAUSES * (System.nanoTime() - now));
     }
     boolean possible = store.physicallyCompacted() > reclaimedRevision && retry.isOver();
-    if (requested.get() != null || possible && (tight || wastesTooMuch(roomBytes))) {
+    if (requested.get() != null || possible && wanted) {
       start();
     }
   }
 
   private synchronized void measure() {
     store.files().measure();
-  }
-
-  private boolean wastesTooMuch(long diskRoomBytes) {
-    var sizes = store.files().sizes();
-    long room =
-        quotaBytes > 0 ? Math.min(diskRoomBytes, quotaBytes - sizes.totalBytes()) : diskRoomBytes;
-    // etcd's alert for fragmentation fires when as much is wasted as is in use.
-    long tolerated = Math.min(room / 2, Math.max(HARMLESS_BYTES, sizes.inUseBytes() * 3 / 4));
-    return sizes.totalBytes() - sizes.inUseBytes() > tolerated;
   }
 
   private void start() {
@@ -172,7 +160,7 @@ public final class Defragmentation implements AutoCloseable {
         return Optional.of(ApiError.NO_ROOM_TO_DEFRAGMENT);
       }
       LOG.logf(level, "defragment: begun, %d bytes on disk", before.totalBytes());
-      if (!store.files().reclaim(forUser)) {
+      if (!(forUser ? store.files().purge() : store.files().reclaim())) {
         LOG.log(level, "defragment: given up, as the store is closed or replaced");
         return STOPPED;
       }

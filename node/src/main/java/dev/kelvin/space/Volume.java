@@ -32,8 +32,10 @@ public final class Volume {
    * A measurement.
    *
    * @param fileBytes the files in the directory; 0 if no size makes it necessary to count them
+   * @param takenBytes what all files take from the usable space, whoever has written them
    */
-  public record Space(long totalBytes, long usableBytes, long fileBytes, long fileSystemBytes) {}
+  public record Space(
+      long totalBytes, long usableBytes, long fileBytes, long fileSystemBytes, long takenBytes) {}
 
   private record Count(long fileBytes, long usableOnDiskBytes, long expiryNanos) {}
 
@@ -57,11 +59,13 @@ public final class Volume {
     long usable = disk.getUsableSpace();
     long limit = size.limit().getAsLong();
     long least = Math.min(limit, size.plannedBytes());
+    long taken = total - disk.getUnallocatedSpace();
     if (least >= total) {
-      return new Space(total, usable, 0, total);
+      return new Space(total, usable, 0, total, taken);
     }
     long files = fileBytes(usable, least / PARTS);
-    return new Space(Math.min(total, limit), Math.clamp(limit - files, 0, usable), files, total);
+    long left = Math.clamp(limit - files, 0, usable);
+    return new Space(Math.min(total, limit), left, files, total, Math.min(taken, limit - left));
   }
 
   private long fileBytes(long usableOnDiskBytes, long toleranceBytes) throws IOException {

@@ -110,7 +110,9 @@ final class CatchUp {
     }
     long kept = read.firstKept(watcher.next);
     if (watcher.next < kept) {
-      if (watcher.next >= read.compacted() || !watches.resumes() || !Resumption.begin(watcher)) {
+      boolean skipped = watcher.next >= read.compacted();
+      if (!(skipped || watches.resumes())
+          || !Resumption.begin(watcher, skipped ? watcher.next : 0)) {
         watcher.stream.compacted(watcher, read.revision(), kept);
       }
       return;

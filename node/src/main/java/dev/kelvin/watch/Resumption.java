@@ -1,20 +1,18 @@
 package dev.kelvin.watch;
 
-import com.google.common.collect.Maps;
 import dev.kelvin.store.ChangeReader;
 import dev.kelvin.store.model.CompactedChanges;
-import dev.kelvin.store.model.RevisionSkips;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Lets watches go on after a compaction if they have missed nothing. Watches of the same keys share
- * one scan of the store.
+ * Lets watches go on if they have missed nothing, although they cannot read their revision: it is
+ * compacted, skipped, or before the first of their tenant. Watches of the same keys share one scan
+ * of the store.
  */
 @NullMarked
 final class Resumption {
@@ -30,17 +28,17 @@ final class Resumption {
   }
 
   /**
-   * Begins to find out whether a watch at a compacted revision has missed something. Called with
-   * the lock held.
+   * Begins to find out whether a watch has missed something. Called with the lock held.
    *
+   * @param before as in {@link CompactedChanges.Keys}
    * @return false if the watch must end
    */
-  static boolean begin(Watcher watcher) {
+  static boolean begin(Watcher watcher, long before) {
     boolean withinRevision = watcher.stream.isAmid(watcher) || watcher.large != null;
     if (watcher.missed || isProbe(watcher.request, watcher.next) || withinRevision) {
       return false;
     }
-    watcher.scan = newScan(watcher.request);
+    watcher.scan = newScan(watcher.request, before);
     return true;
   }
 
@@ -49,52 +47,33 @@ final class Resumption {
     return revision == 1 && request.rangeEnd().isEmpty();
   }
 
-  private static CompactedChanges newScan(WatchRequest request) {
+  private static CompactedChanges newScan(WatchRequest request, long before) {
     var range = KeyRange.of(request.key(), request.rangeEnd());
     return CompactedChanges.of(
-        new CompactedChanges.Keys(range.from(), range.end(), !request.noPut()));
+        new CompactedChanges.Keys(range.from(), range.end(), !request.noPut(), before));
   }
 
   /**
-   * Returns whether watches like these would go on from their revisions. Returns false if it takes
-   * more than one turn to tell. Any thread.
+   * Returns false if one turn shows that a watch must end, whose revision it cannot read. Any
+   * thread.
+   *
+   * @param firstRevision as in {@link Watcher}
    */
-  boolean wouldResume(Map<Watcher, Long> revisions) {
-    var skips = RevisionSkips.of(reader.journal());
-    long compact = reader.compactRevision();
-    var compacted = Maps.filterValues(revisions, revision -> revision <= compact);
-    int scans = compacted.size();
-    if (revisions.values().stream().anyMatch(skips::contains)
-        || scans > (watches.resumes() ? MAX_SCANS : 0)) {
+  boolean mayResume(WatchRequest request, long firstRevision) {
+    long start = request.start(firstRevision);
+    if (isProbe(request, start) || (start < reader.compactRevision() && !watches.resumes())) {
       return false;
     }
-    return compacted.entrySet().stream()
-        .allMatch(
-            each ->
-                wouldResume(
-                    each.getKey().request, each.getValue(), watches.limits().walk() / scans));
+    var scan =
+        reader.compactedChanges(
+            newScan(request, Math.max(start, firstRevision)), watches.limits().walk());
+    return !hasMissed(scan, start, firstRevision)
+        && (scan.keptRevision() != start || isDeliverable(request, pending(scan)));
   }
 
-  private boolean wouldResume(WatchRequest request, long revision, long maxBytes) {
-    var scan = reader.compactedChanges(newScan(request), maxBytes);
-    return scan.isDone() && !rulesOut(scan, request, revision);
-  }
-
-  /**
-   * Returns false if one turn shows that a watch from a compacted revision must end. Any thread.
-   */
-  boolean mayResume(WatchRequest request) {
-    return watches.resumes()
-        && !rulesOut(
-            reader.compactedChanges(newScan(request), watches.limits().walk()),
-            request,
-            request.start());
-  }
-
-  private static boolean rulesOut(CompactedChanges scan, WatchRequest request, long revision) {
-    return isProbe(request, revision)
-        || scan.missedFrom(revision)
-        || (scan.keptRevision() == revision && !isDeliverable(request, pending(scan)));
+  /** A tenant learns nothing about the time before it but the keys that it has found there. */
+  private static boolean hasMissed(CompactedChanges scan, long revision, long firstRevision) {
+    return scan.missedFrom(revision) || (revision < firstRevision && !scan.mayBeginAtKey(revision));
   }
 
   private static List<PendingEvent> pending(CompactedChanges scan) {
@@ -103,10 +82,15 @@ final class Resumption {
     return kept;
   }
 
-  /** The previous values are gone, and one response must hold all events. */
+  /**
+   * One response must hold all events. The previous values are gone: the client of a single key
+   * does without, because it may have no later revision to begin at.
+   */
   private static boolean isDeliverable(WatchRequest request, List<PendingEvent> events) {
     return bytes(events) <= request.partBytes()
-        && !(request.previous() && events.stream().anyMatch(e -> e.change().previousMod() != 0));
+        && !(request.previous()
+            && !request.rangeEnd().isEmpty()
+            && events.stream().anyMatch(e -> e.change().previousMod() != 0));
   }
 
   private static long bytes(List<PendingEvent> events) {
@@ -143,12 +127,15 @@ final class Resumption {
   }
 
   private void decide(Watcher watcher, CompactedChanges scan, List<PendingEvent> kept) {
-    watcher.missed = scan.missedFrom(watcher.next);
+    watcher.missed = hasMissed(scan, watcher.next, watcher.firstRevision);
     watcher.scan = scan.isDone() || watcher.missed ? null : scan;
     if (scan.isDone()
         && !watcher.missed
         && (scan.keptRevision() < watcher.next || deliver(watcher, kept))) {
       watcher.goOn(scan.skips().endOf(scan.before()), 0);
+    }
+    if (!watcher.closed && watcher.scan == null) {
+      watcher.stream.hideEarlyRevisions(watcher);
     }
     if (!watcher.closed) {
       watches.forward(watcher, true);

@@ -45,6 +45,14 @@ public record WatchRequest(
     this(watch, key, rangeEnd, start, noPut, noDelete, previous, progress, partBytes, false);
   }
 
+  /**
+   * The start for a client that cannot read the events before a first revision. It can read the
+   * state before that revision, so a watch from there begins with what follows.
+   */
+  public long start(long firstRevision) {
+    return start > 0 && start == firstRevision - 1 ? firstRevision : start;
+  }
+
   int heapBytes() {
     return OBJECT_BYTES + key.size() + rangeEnd.size();
   }

@@ -1,6 +1,5 @@
 package dev.kelvin.watch;
 
-import com.google.common.collect.Maps;
 import dev.kelvin.error.ApiError;
 import dev.kelvin.memory.Pools;
 import dev.kelvin.owner.Usage;
@@ -153,20 +152,29 @@ public final class WatchStream implements AutoCloseable {
         answer(() -> sink.refused(now, DUPLICATE_ID));
       } else {
         long id = request.watch() != 0 ? request.watch() : freeId();
-        long next = request.start() == 0 ? now + 1 : request.start();
+        long next = request.start() == 0 ? now + 1 : request.start(firstRevision);
         var watcher = new Watcher(this, request, id, range, next);
-        watcher.resumeRevision = request.start() == 0 ? now : request.start();
+        watcher.firstRevision = firstRevision;
         watchers.put(id, watcher);
         answer(() -> sink.created(id, now));
         watches.add(watcher);
-        if (request.start() > 0 && request.start() < firstRevision) {
-          compacted(watcher, now, firstRevision);
-        }
+        hideEarlyRevisions(watcher);
         if (asked != NOTHING) {
           // The answer is for all watches, and the new one begins after this revision.
           asked = now;
         }
       }
+    }
+  }
+
+  /**
+   * Ends a watch that is before its first revision, or lets its {@link Resumption} decide. Called
+   * with the lock held.
+   */
+  void hideEarlyRevisions(Watcher watcher) {
+    if (watcher.next < watcher.firstRevision
+        && (watcher.synced || !Resumption.begin(watcher, watcher.firstRevision))) {
+      compacted(watcher, watches.now(), watcher.firstRevision);
     }
   }
 
@@ -356,7 +364,6 @@ public final class WatchStream implements AutoCloseable {
       amid = watcher;
       return true;
     }
-    watcher.resumeRevision = events.getLast().getKv().getModRevision() + 1;
     if (amid != null) {
       whole();
     }
@@ -411,7 +418,6 @@ public final class WatchStream implements AutoCloseable {
     }
     if (!watchers.isEmpty() && watchers.values().stream().allMatch(this::knowsAll)) {
       sink.progress(-1, delivered);
-      watchers.values().forEach(watcher -> watcher.resumeRevision = delivered + 1);
     }
     asked = askedSince > delivered ? askedSince : NOTHING;
     askedSince = NOTHING;
@@ -427,7 +433,6 @@ public final class WatchStream implements AutoCloseable {
       for (var watcher : watchers.values()) {
         if (watcher.request.progress() && !watcher.told && knowsAll(watcher) && takes(watcher)) {
           sink.progress(watcher.id, watches.delivered());
-          watcher.resumeRevision = watches.delivered() + 1;
         }
         watcher.told = false;
       }
@@ -446,18 +451,6 @@ public final class WatchStream implements AutoCloseable {
       blocked = false;
     }
     watches.roomAgain();
-  }
-
-  /** Whether all watches would go on if the client created them again. Can read the disk. */
-  public boolean isResumable() {
-    Map<Watcher, Long> positions;
-    synchronized (watches.lock) {
-      if (amid != null) {
-        return false;
-      }
-      positions = Maps.toMap(watchers.values(), watcher -> watcher.resumeRevision);
-    }
-    return watches.resumption().wouldResume(positions);
   }
 
   /** The number of watches. */

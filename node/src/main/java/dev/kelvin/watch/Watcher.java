@@ -40,10 +40,13 @@ final class Watcher {
   /** Null unless the watch is measuring or sending one. It lags meanwhile. */
   LargeRevision large;
 
-  /** The revision from which the client would create the watch again, as Go's client counts. */
-  long resumeRevision;
+  /** For this client, the revisions before this one count as compacted. */
+  long firstRevision;
 
-  /** Null unless the watch is at a compacted revision, and waits for its {@link Resumption}. */
+  /**
+   * Null unless the watch is at a revision that it cannot read, and waits for its {@link
+   * Resumption}.
+   */
   CompactedChanges scan;
 
   /** Whether a compaction has taken events that the watch needs. */

@@ -293,12 +293,12 @@ public final class Watches implements ChangeListener, AutoCloseable {
     resumes = allowed;
   }
 
-  /** Returns false if a watch from a compacted revision would end at once. Reads the disk. */
-  public boolean mayResume(WatchRequest request) {
-    return resumption().mayResume(request);
+  /** As {@link Resumption#mayResume}. Reads the disk. */
+  public boolean mayResume(WatchRequest request, long firstRevision) {
+    return resumption().mayResume(request, firstRevision);
   }
 
-  Resumption resumption() {
+  private Resumption resumption() {
     return new Resumption(this, reader);
   }
 

@@ -1,6 +1,7 @@
 package dev.kelvin.group;
 
 import dev.kelvin.lease.Lessor;
+import dev.kelvin.peer.MemberReports;
 import dev.kelvin.replica.ReplicaMeter;
 import dev.kelvin.store.Reader;
 import dev.kelvin.store.model.ClusterState;
@@ -17,7 +18,12 @@ public final class IdleMember {
         new ReplicaMeter(() -> 0),
         new StoreMeter(),
         new Lessor(null, null, Runnable::run, () -> 0, 0),
-        new ClientUpkeep(1, null, reader, () -> ClusterState.EMPTY, _ -> {}, () -> 0),
+        new ClientUpkeep(
+            1,
+            null,
+            reader,
+            () -> ClusterState.EMPTY,
+            new MemberReports(1, _ -> {}, () -> ClusterState.EMPTY, () -> 0)),
         () -> 0,
         () -> 0);
   }

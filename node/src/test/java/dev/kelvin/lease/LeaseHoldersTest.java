@@ -8,6 +8,7 @@ import dev.kelvin.peer.MemberReports;
 import dev.kelvin.peer.PeerMessage;
 import dev.kelvin.proto.history.LeaseExpiry;
 import dev.kelvin.proto.history.LeaseExpiry.Reason;
+import dev.kelvin.proto.report.DiskSizes;
 import dev.kelvin.raft.RaftStatus;
 import dev.kelvin.store.Feed;
 import dev.kelvin.store.SimStoreDirectory;
@@ -99,7 +100,7 @@ class LeaseHoldersTest {
     for (long passed = 0; passed < millis; passed += LeaseHolders.PERIOD_MILLIS) {
       nowMillis += LeaseHolders.PERIOD_MILLIS;
       for (var node : running.values()) {
-        node.reports.announce();
+        node.reports.announce(DiskSizes.getDefaultInstance());
         node.holders.step();
       }
     }

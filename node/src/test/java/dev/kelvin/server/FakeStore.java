@@ -302,7 +302,7 @@ public final class FakeStore implements Reader {
   public CompactedChanges compactedChanges(CompactedChanges soFar, long maxBytes) {
     long before = compactRevision();
     return new CompactedChanges(
-        soFar.keys(), before, before - 1, 0, List.of(), List.of(), RevisionSkips.NONE, null);
+        soFar.keys(), before, before - 1, 0, 0, 0, List.of(), List.of(), RevisionSkips.NONE, null);
   }
 
   @Override

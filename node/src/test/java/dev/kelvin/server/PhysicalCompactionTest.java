@@ -59,7 +59,7 @@ class PhysicalCompactionTest {
 
   private void compact(boolean physical) {
     var request = CompactionRequest.newBuilder().setRevision(1).setPhysical(physical).build();
-    requests.writes().compact(request, request.toByteArray(), exchange);
+    requests.writes().compact(request, exchange);
   }
 
   @Test

@@ -319,7 +319,7 @@ class RequestHandlerTest {
     requests.reads().range(range(false), linearizable);
     assertEquals(learner, linearizable.answer());
     var compact = new RecordedExchange(false);
-    requests.writes().compact(CompactionRequest.getDefaultInstance(), new byte[0], compact);
+    requests.writes().compact(CompactionRequest.getDefaultInstance(), compact);
     assertEquals(learner, compact.answer());
     var hash = new RecordedExchange(false);
     requests.reads().hash(HashKVRequest.getDefaultInstance(), hash);

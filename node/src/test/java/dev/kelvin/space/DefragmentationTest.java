@@ -12,6 +12,8 @@ import dev.kelvin.store.Feed;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.rocks.FileStoreDirectory;
 import dev.kelvin.store.rocks.StoreConfig;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +46,6 @@ class DefragmentationTest {
               looks.countDown();
               return usable;
             },
-            0,
             fatal::add);
     var feed = new Feed(store);
     var random = new Random(1);
@@ -108,7 +109,7 @@ class DefragmentationTest {
   }
 
   @Test
-  void removedRowsAreNotInUseAndTheirSpaceComesBackWhenRoomIsScarce() throws Exception {
+  void removedRowsAreNotInUseAndTheirSpaceComesBackWhenItIsWanted() throws Exception {
     store.flush();
     store.files().measure();
     long before = store.sizeOnDisk();
@@ -117,10 +118,35 @@ class DefragmentationTest {
       assertEquals(100, store.compactRevision());
     }
     assertTrue(store.sizeInUse() < before / 2, store.files().sizes()::toString);
-    defragmentation.look(4 * before, false);
-    assertFalse(looks.await(100, TimeUnit.MILLISECONDS), "begun although there is room");
-    defragmentation.look(before, false);
+    defragmentation.look(false);
+    assertFalse(looks.await(100, TimeUnit.MILLISECONDS), "begun although it is not wanted");
+    defragmentation.look(true);
     awaitSize(before / 4);
+  }
+
+  @Test
+  void noFileKeepsTheNameOfARemovedKey() throws Exception {
+    var feed = new Feed(store);
+    for (var folder : List.of("", "k/", "zz/")) {
+      feed.run(Feed.put(folder + "a-name-to-forget", "v"));
+      store.flush();
+      feed.run(Feed.delete(folder + "a-name-to-forget", ""));
+    }
+    feed.run(Feed.put("k/kept", "v"));
+    feed.run(Feed.compaction(store.revision()));
+    while (store.housekeep()) {
+      store.flush();
+    }
+
+    assertEquals(Optional.empty(), defragmentation.begin().get(20, TimeUnit.SECONDS));
+
+    try (var files = Files.walk(dir)) {
+      for (var file : files.filter(Files::isRegularFile).toList()) {
+        assertFalse(
+            Files.readString(file, StandardCharsets.ISO_8859_1).contains("to-forget"),
+            file::toString);
+      }
+    }
   }
 
   @Test

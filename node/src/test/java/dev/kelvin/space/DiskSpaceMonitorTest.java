@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kelvin.proto.report.DiskSizes;
 import dev.kelvin.replica.DiskSpace;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -12,51 +13,38 @@ import org.junit.jupiter.api.Test;
 class DiskSpaceMonitorTest {
   private final DiskSpace space = new DiskSpace();
   private final AtomicInteger tries = new AtomicInteger();
-  private long usable;
+  private long free;
+
+  private DiskSpaceMonitor.Verdict check() throws IOException {
+    if (free == Long.MIN_VALUE) {
+      throw new IOException("gone");
+    }
+    return new DiskSpaceMonitor.Verdict(
+        DiskSizes.getDefaultInstance(),
+        new DiskRule.Decision(0, free, false, free < 0, 0, false, false, true, false, false, 0));
+  }
 
   @Test
-  void isShortBelowTheReserveAndNoLongerAnEighthAboveIt() {
-    try (var watch =
-        new DiskSpaceMonitor(
-            "here", () -> usable, () -> 800, 100, space, _ -> {}, tries::incrementAndGet)) {
-      for (long[] step :
-          new long[][] {{800, 0}, {799, 1}, {800, 1}, {899, 1}, {900, 0}, {800, 0}}) {
-        usable = step[0];
+  void writesAreTriedAgainOnceASecond() {
+    try (var watch = new DiskSpaceMonitor("here", this::check, space, tries::incrementAndGet)) {
+      for (int i = 1; i <= 20; i++) {
         watch.look();
-        assertEquals(step[1] == 1, space.isShort(), "with " + usable + " bytes usable");
+        assertEquals(i / 10, tries.get());
       }
-      assertEquals(0, tries.get());
-      for (int i = 6; i < 20; i++) {
-        watch.look();
-      }
-      assertEquals(2, tries.get());
     }
   }
 
   @Test
   void theLastResultHoldsWhileTheDiskCannotBeRead() {
-    try (var watch =
-        new DiskSpaceMonitor(
-            "here",
-            () -> {
-              if (usable < 0) {
-                throw new IOException("gone");
-              }
-              return usable;
-            },
-            () -> 800,
-            100,
-            space,
-            _ -> {},
-            tries::incrementAndGet)) {
-      usable = 1000;
+    try (var watch = new DiskSpaceMonitor("here", this::check, space, tries::incrementAndGet)) {
+      free = 1000;
       watch.look();
-      usable = -1;
+      free = Long.MIN_VALUE;
       watch.look();
       assertFalse(space.isShort());
-      usable = 1;
+      free = -1;
       watch.look();
-      usable = -1;
+      free = Long.MIN_VALUE;
       watch.look();
       assertTrue(space.isShort());
     }

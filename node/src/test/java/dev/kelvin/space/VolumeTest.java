@@ -30,9 +30,9 @@ class VolumeTest {
     long total = Files.getFileStore(dir).getTotalSpace();
     long files = MIB + 3 * BLOCK;
 
-    assertEquals(new Volume.Space(8 * MIB, 8 * MIB - files, files, total), volume.measure());
+    assertEquals(new Volume.Space(8 * MIB, 8 * MIB - files, files, total, files), volume.measure());
     limit.set(MIB);
-    assertEquals(new Volume.Space(MIB, 0, files, total), volume.measure());
+    assertEquals(new Volume.Space(MIB, 0, files, total, MIB), volume.measure());
     limit.set(DiskSize.ANY);
     assertEquals(total, volume.measure().totalBytes());
     assertEquals(files, volume.measure().fileBytes());

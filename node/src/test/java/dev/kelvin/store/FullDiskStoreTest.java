@@ -98,7 +98,7 @@ class FullDiskStoreTest {
         store.flush();
       }
       disk.fill(0);
-      assertThrows(NoSpaceException.class, () -> store.files().reclaim(false));
+      assertThrows(NoSpaceException.class, () -> store.files().reclaim());
       disk.free();
       feed.add(put("later", "v"));
       whenThereIsSpace(feed::apply);

@@ -88,9 +88,29 @@ class ResumptionModelTest {
           .toList();
     }
 
+    /** A client that has read a key of the last revision before a skip begins in that skip. */
+    private boolean isLost() {
+      var range = KeyRange.of(request.key(), request.rangeEnd());
+      return skipped.contains(request.start())
+          && history.stream()
+              .filter(change -> change.revision() == request.start() - 1)
+              .noneMatch(change -> !change.deletion() && contains(range, change));
+    }
+
+    /** Whether it has read its one key, which has not changed since. */
+    private boolean beginsAtKey() {
+      return request.rangeEnd().isEmpty()
+          && history.reversed().stream()
+              .filter(change -> change.kv().getKey().equals(request.key()))
+              .limit(1)
+              .filter(change -> !change.deletion())
+              .map(change -> request.start() - change.revision())
+              .anyMatch(distance -> distance == 0 || distance == 1);
+    }
+
     @Override
     public boolean events(long watch, long revision, List<Event> told, boolean more) {
-      assertFalse(skipped.contains(request.start()), "goes on in a lost history");
+      assertFalse(isLost(), "goes on in a lost history");
       events.addAll(told);
       assertHas(events.getLast().getKv().getModRevision());
       return true;
@@ -115,7 +135,8 @@ class ResumptionModelTest {
               .filter(change -> change.revision() >= next && change.revision() < compacted)
               .anyMatch(
                   change -> contains(range, change) && (change.deletion() || !request.noPut()));
-      boolean doubtful = request.start() < firstKnown || skipped.contains(request.start());
+      assertFalse(beginsAtKey(), () -> request + " begins at its key");
+      boolean doubtful = request.start() < firstKnown || isLost();
       assertTrue(missed || doubtful || !roomy, () -> request + " has missed nothing");
     }
 
@@ -183,12 +204,14 @@ class ResumptionModelTest {
       var folder = FOLDERS[random.nextInt(FOLDERS.length)];
       boolean single = random.nextBoolean();
       int filter = random.nextInt(8);
+      var recent = recentChange();
+      var key = random.nextBoolean() ? recent.kv().getKey() : Feed.bytes(key(folder));
       var request =
           new WatchRequest(
               0,
-              Feed.bytes(single ? key(folder) : folder),
+              single ? key : Feed.bytes(folder),
               Feed.bytes(single ? "" : folder.substring(0, folder.length() - 1) + "0"),
-              start(),
+              recent.revision() + random.nextInt(2),
               filter == 0,
               filter == 1,
               random.nextInt(4) == 0,
@@ -199,10 +222,10 @@ class ResumptionModelTest {
       watches.open(client).orElseThrow().create(request);
     }
 
-    /** At or after a recent change, which may be the first revision of a skip. */
-    private long start() {
+    /** The revision after it may be the first of a skip. */
+    private Change recentChange() {
       int back = random.nextInt(Math.min(history.size(), 1 << random.nextInt(4, 10)));
-      return history.get(history.size() - 1 - back).revision() + random.nextInt(2);
+      return history.get(history.size() - 1 - back);
     }
 
     /** Lets all watches catch up, and checks that those that go on have everything. */
@@ -212,7 +235,7 @@ class ResumptionModelTest {
       }
       for (var client : clients) {
         if (!client.ended && client.request.start() <= store.revision()) {
-          assertFalse(skipped.contains(client.request.start()), "goes on in a lost history");
+          assertFalse(client.isLost(), "goes on in a lost history");
           client.assertHas(store.revision());
           resumed += client.wasCompacted ? 1 : 0;
         }
@@ -368,6 +391,8 @@ class ResumptionModelTest {
         write();
       } else if (draw < 140) {
         compact();
+      } else if (draw < 143 && !roomy) {
+        member.store.files().purge();
       } else if (draw < 165) {
         member.store.housekeep();
       } else if (draw < 225) {

@@ -2,9 +2,9 @@ package dev.kelvin.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
 import dev.kelvin.proto.care.SwitchFormatRequest;
 import dev.kelvin.proto.migration.MigrationPhase;
 import dev.kelvin.proto.migration.ReplayRequest;
@@ -67,6 +67,117 @@ class ResumptionTest extends WatchFixture {
     assertEquals(List.of("quiet/a"), keys(watch("quiet/", "quiet0", 3, false).events));
     assertEquals(ENDS, watch("quiet/", "quiet0", 2, false).heard);
     assertEquals(ENDS, watch("quiet/", "quiet0", 3, true).heard, "the previous value is gone");
+  }
+
+  @Test
+  void aWatchOfOneKeyBeginsAtItsRevisionEvenWithoutThePreviousValue() {
+    feed.run(Feed.put("quiet", "1"));
+    feed.run(Feed.put("quiet", "2"));
+    compact();
+
+    assertEquals(List.of("quiet"), keys(watch("quiet", "", 3, true).events));
+  }
+
+  @Test
+  void aCompactionDuringTheScanHidesNoEvent() {
+    for (int i = 0; i < 100; i++) {
+      feed.run(Feed.put("app/%03d".formatted(i), "v"));
+    }
+    feed.run(Feed.put("noise", "v"));
+    long start = store.revision();
+    feed.run(Feed.put("app/z", "first"));
+    feed.run(Feed.put("app/z", "second"));
+    feed.run(Feed.compaction(store.revision()));
+    var scan = store.compactedChanges(scan("app/", "app0"), 1);
+    compact();
+    while (!scan.isDone()) {
+      scan = store.compactedChanges(scan, 1);
+    }
+
+    assertTrue(scan.missedFrom(start));
+  }
+
+  @Test
+  void eachStepOfAScanReadsOnlyItsShareOfTheDeletedKeys() {
+    try (var roomy = Store.open(new SimStoreDirectory(), StoreConfig.sized(8 << 20, 8 << 20))) {
+      var writer = new Feed(roomy);
+      for (int i = 0; i < 1000; i++) {
+        writer.add(Feed.put("gone/" + i, ""));
+      }
+      writer.run(Feed.delete("gone/", "gone0"));
+      long deletion = roomy.revision();
+      writer.run(Feed.put("noise", "v"));
+      writer.run(Feed.put("noise", "v"));
+      writer.run(Feed.compaction(roomy.revision()));
+      while (roomy.hasHousekeeping()) {
+        roomy.housekeep();
+      }
+
+      int steps = 0;
+      var scan = scan("gone/", "gone0");
+      for (; !scan.isDone(); steps++) {
+        scan = roomy.compactedChanges(scan, 100);
+      }
+
+      assertTrue(steps > 50, steps + " steps");
+      assertTrue(scan.missedFrom(deletion));
+      assertFalse(scan.missedFrom(deletion + 1));
+    }
+  }
+
+  @Test
+  void shortenedNamesHideNoDeletionAndSpareOtherFolders() {
+    for (var key : List.of("app/config", "app/sessions/alice", "app/sessions/bob", "app/users/1")) {
+      feed.run(Feed.put(key, "v"));
+    }
+    long start = store.revision() + 1;
+    feed.run(Feed.delete("app/sessions/", "app/sessions0"));
+    compact();
+
+    store.files().purge();
+
+    assertEquals(ENDS, watch("app/sessions/alice", "", start, false).heard);
+    assertEquals(ENDS, watch("app/sessions/b", "app/sessions/c", start, false).heard);
+    assertEquals(GOES_ON, watch("app/users/", "app/users0", start, false).heard);
+    assertEquals(GOES_ON, watch("app/t", "app/u", start, false).heard);
+  }
+
+  @Test
+  void aTenantBeginsAtItsFirstStateOrAtAKeyAndLearnsNothingElse() {
+    feed.run(Feed.put("shop/kept", "earlier value"));
+    feed.run(Feed.put("shop/kept", "value"));
+    feed.run(Feed.put("shop/gone", "value"));
+    feed.run(Feed.delete("shop/gone", ""));
+    long listed = store.revision();
+    feed.run(Feed.put("shop/new", "value"));
+
+    assertEquals(List.of("shop/new"), keys(ofTenant("shop/", "shop0", listed, listed).events));
+    assertEquals(GOES_ON, ofTenant("shop/kept", "", 4, listed).heard);
+    assertFalse(ofTenant("shop/kept", "", 3, listed).events.getFirst().hasPrevKv());
+    assertEquals(ENDS, ofTenant("shop/kept", "", 2, listed).heard);
+    assertEquals(ENDS, ofTenant("shop/gone", "", 4, listed).heard);
+    assertEquals(ENDS, ofTenant("shop/never", "", 4, listed).heard);
+    assertEquals(ENDS, ofTenant("shop/k", "shop/l", 4, listed).heard);
+  }
+
+  private Client ofTenant(String key, String end, long start, long firstState) {
+    var client = new Client(watches);
+    var request =
+        new WatchRequest(
+            0, Feed.bytes(key), Feed.bytes(end), start, false, false, true, false, PART_BYTES);
+    while (watches.dispatch()) {
+      client.read();
+    }
+    assertNull(client.stream.tryCreate(request, firstState + 1, _ -> null));
+    while (watches.catchUp()) {
+      client.read();
+    }
+    return client;
+  }
+
+  private static CompactedChanges scan(String key, String end) {
+    return CompactedChanges.of(
+        new CompactedChanges.Keys(Feed.bytes(key), Feed.bytes(end), true, 0));
   }
 
   @Test
@@ -133,7 +244,6 @@ class ResumptionTest extends WatchFixture {
   }
 
   private static boolean missed(Store store, String key) {
-    var keys = new CompactedChanges.Keys(Feed.bytes(key), ByteString.EMPTY, true);
-    return store.compactedChanges(CompactedChanges.of(keys), 1 << 20).missedFrom(2);
+    return store.compactedChanges(scan(key, ""), 1 << 20).missedFrom(2);
   }
 }

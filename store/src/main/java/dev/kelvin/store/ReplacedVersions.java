@@ -11,9 +11,10 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param throughRevision the last of these revisions
  * @param bytes of the rows, without compression
+ * @param writtenBytes what these revisions have added, counted in the same way
  */
 @NullMarked
-public record ReplacedVersions(long throughRevision, long bytes) {
+public record ReplacedVersions(long throughRevision, long bytes, long writtenBytes) {
   /** What the event and the history row of a version take beside their keys and the value. */
   private static final int VERSION_BYTES = 120;
 
@@ -37,7 +38,7 @@ public record ReplacedVersions(long throughRevision, long bytes) {
           }
         };
     long through = source.events(revision + 1, 0, visitor);
-    return new ReplacedVersions(Math.max(revision, through), visitor.foundBytes);
+    return new ReplacedVersions(Math.max(revision, through), visitor.foundBytes, visitor.readBytes);
   }
 
   private static long removedBytes(DatabaseSource source, Change change) {

@@ -1,5 +1,6 @@
 package dev.kelvin.store;
 
+import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.rocks.StoreException;
 import dev.kelvin.store.rocks.StoreSizes;
 import dev.kelvin.store.snapshot.Checkpoints;
@@ -31,12 +32,48 @@ public final class StoreFiles {
    * Rewrites the files without the removed rows. This can take long, and needs {@link
    * StoreSizes#mergeBytes} of free space.
    *
-   * @param paced whether to leave most of the disk's speed to other work
    * @return false if the store was closed or replaced in the meantime
    * @throws dev.kelvin.store.model.NoSpaceException when the disk is full
    */
-  public boolean reclaim(boolean paced) {
-    return live.use(state -> state.database().reclaim(paced));
+  public boolean reclaim() {
+    return live.use(state -> state.database().reclaim(false));
+  }
+
+  /**
+   * As {@link #reclaim}, for a user. It leaves most of the disk's speed to other work, and no name
+   * of a removed key in any file.
+   */
+  public boolean purge() {
+    return live.use(
+        state -> {
+          state.shortenDeletedNames();
+          boolean done = state.database().reclaim(true);
+          if (done) {
+            state.database().renewManifest();
+          }
+          return done;
+        });
+  }
+
+  /**
+   * Removes what the cluster has compacted, although this store has not applied that entry. It is
+   * for a store that waits to be replaced by a snapshot. Readers see the compaction at once.
+   * Entries that are still applied have the same effect as on other members.
+   */
+  public void removeEarly(long compaction) {
+    live.open.database().compactEarly(compaction);
+  }
+
+  /**
+   * The last compaction, as far as no undo has pinned it; or an {@linkplain #removeEarly early}
+   * one.
+   */
+  public long removableRevision() {
+    var state = live.open;
+    var meta = state.meta();
+    return Math.max(
+        Math.min(meta.compact(), Journals.undoRevision(meta.journal())),
+        state.database().earlyCompaction());
   }
 
   /** As {@link ReplacedVersions#after}. */

@@ -131,7 +131,7 @@ class RemovalTest {
       long before = store.sizeOnDisk();
       assertTrue(before > 10 << 20, before + " bytes");
       var reclaimed = new boolean[1];
-      var thread = Thread.ofPlatform().start(() -> reclaimed[0] = store.files().reclaim(true));
+      var thread = Thread.ofPlatform().start(() -> reclaimed[0] = store.files().purge());
       int written = 0;
       while (thread.isAlive() && written < 1000) {
         feed.run(put("beside", "w" + written));
@@ -164,7 +164,7 @@ class RemovalTest {
                 () -> {
                   begun.countDown();
                   try {
-                    told.add("whole: " + store.files().reclaim(true));
+                    told.add("whole: " + store.files().purge());
                   } catch (IllegalStateException e) {
                     told.add(e.getMessage());
                   }
@@ -183,6 +183,6 @@ class RemovalTest {
     var store = Store.open(FileStoreDirectory.open(dir), config);
     new Feed(store).run(put("a", "1"));
     store.close();
-    assertThrows(IllegalStateException.class, () -> store.files().reclaim(true));
+    assertThrows(IllegalStateException.class, () -> store.files().purge());
   }
 }

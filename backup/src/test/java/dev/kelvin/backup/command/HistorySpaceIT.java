@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.checker.process.Place;
 import dev.kelvin.error.ApiError;
+import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** On a small volume, history gives way to live data. */
 @NullMarked
@@ -117,6 +120,34 @@ class HistorySpaceIT {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {100, 5000, 500_000})
+  void aLargeDeletionOutlastsSmallWritesAndGivesWayToLargeOnes(int valueBytes) {
+    try (var node = node().start("--bootstrap", VOLUME).awaitReady()) {
+      long keys = 0;
+      long before = 0;
+      var value = new byte[valueBytes];
+      while (node.status().getDbSize() < VOLUME_BYTES / (valueBytes < 1000 ? 8 : 2)) {
+        var txn = TxnRequest.newBuilder();
+        for (int i = 0; i < Math.clamp(500_000 / valueBytes, 1, 128); i++) {
+          random.nextBytes(value);
+          txn.addSuccessBuilder()
+              .setRequestPut(
+                  Nodes.putRequest("live/" + keys++, "").setValue(ByteString.copyFrom(value)));
+        }
+        before = node.kv().txn(txn.build()).getHeader().getRevision();
+      }
+      node.kv().deleteRange(Nodes.deleteRequest("live/", "live0"));
+      for (int i = 0; i < 1000; i++) {
+        node.kv().put(Nodes.putRequest("small", "write").build());
+      }
+
+      var deleted = Nodes.rangeRequest("live/", "live0").setCountOnly(true).setRevision(before);
+      assertEquals(keys, node.kv().range(deleted.build()).getCount());
+      overwrite(List.of(node), VOLUME_BYTES);
+    }
+  }
+
   /** The first start decides for a cluster whose later starts give no retention. */
   @Test
   void aClusterThatKeepsAllRefusesUntilItIsToldOtherwise() throws Exception {
@@ -130,8 +161,8 @@ class HistorySpaceIT {
 
       node.stop();
       node.start(VOLUME, "--auto-compaction-mode=space").awaitReady();
-      node.awaitOutput("to make room");
       node.await("health", Duration.ofSeconds(30), () -> node.httpStatus("/health") == 200);
+      assertFalse(node.output().contains("to make room"), "before a write needs the room");
       overwrite(List.of(node), VOLUME_BYTES);
     }
   }

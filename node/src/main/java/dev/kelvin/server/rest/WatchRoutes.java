@@ -207,9 +207,14 @@ public class WatchRoutes {
 
   private void checkHistory(RoutingContext context, Wanted wanted, Exchange exchange) {
     var member = member();
-    long start = wanted.watch.start();
-    if (start == 0 || start >= member.reader().compactRevision()) {
-      begin(context, wanted, false);
+    long first = requests.shares().of(wanted.caller).firstWatchedRevision();
+    long start = wanted.watch.start(first);
+    var reader = member.reader();
+    long kept =
+        RevisionSkips.of(reader.journal())
+            .endOf(Math.max(start, Math.max(first, reader.compactRevision())));
+    if (start == 0 || start == kept) {
+      begin(context, wanted, 0);
       return;
     }
     requests
@@ -217,8 +222,8 @@ public class WatchRoutes {
         .inPool(
             Effort.SHORT,
             exchange,
-            _ -> member.watches().mayResume(wanted.watch),
-            resumes -> guarded(context, () -> begin(context, wanted, resumes)));
+            _ -> member.watches().mayResume(wanted.watch, first),
+            resumes -> guarded(context, () -> begin(context, wanted, resumes ? 0 : kept)));
   }
 
   private LocalMember member() {
@@ -226,9 +231,9 @@ public class WatchRoutes {
   }
 
   /**
-   * @param resumes whether the watch has missed none of the compacted revisions
+   * @param compacted the revision from which the client must start again; 0 if it need not
    */
-  private void begin(RoutingContext context, Wanted wanted, boolean resumes) {
+  private void begin(RoutingContext context, Wanted wanted, long compacted) {
     if (context.response().closed()) {
       // The client has gone while its request waited. Vert.x would never call the end handler.
       return;
@@ -237,9 +242,7 @@ public class WatchRoutes {
     var member = member();
     var reader = member.reader();
     var share = requests.shares().of(wanted.caller);
-    long kept = Math.max(resumes ? 0 : reader.compactRevision(), share.firstWatchedRevision());
-    long compacted = RevisionSkips.of(reader.journal()).endOf(Math.max(watch.start(), kept));
-    if (watch.start() > 0 && watch.start() < compacted) {
+    if (compacted > 0) {
       throw new Problem(410, EventStream.COMPACTED)
           .with("compactRevision", compacted)
           .with("revision", reader.revision())

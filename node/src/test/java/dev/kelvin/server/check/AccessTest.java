@@ -116,7 +116,7 @@ class AccessTest {
     node.replica.holdBack = true;
     var exchange = as("");
     var request = CompactionRequest.newBuilder().setRevision(1).build();
-    requests.writes().compact(request, request.toByteArray(), exchange);
+    requests.writes().compact(request, exchange);
     node.store.auth = auth;
     node.replica.release();
     assertEquals(ApiError.USER_EMPTY, exchange.answer());
@@ -128,7 +128,7 @@ class AccessTest {
     node.store.auth = AuthState.NONE;
     node.replica.holdBack = true;
     var compaction = as("");
-    requests.writes().compact(CompactionRequest.getDefaultInstance(), new byte[0], compaction);
+    requests.writes().compact(CompactionRequest.getDefaultInstance(), compaction);
     var alarm = as("");
     var request = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE).build();
     requests.writes().alarm(request, request.toByteArray(), alarm);

@@ -166,7 +166,7 @@ public final class Applier {
   Outcome apply(Command command, long term, boolean wanted) {
     client = command.client();
     revisions.begin(command, tenants.tenants().ofUser(auth, client.user()));
-    var response = wanted ? new Response(state, revisions, later) : null;
+    var response = wanted ? new Response(state, revisions, later, base.earlyCompaction()) : null;
     try {
       var refusal = refusal(command);
       if (refusal != null) {

@@ -106,6 +106,10 @@ public final class OpenStore {
       auth = AuthRow.decode(database.get(AuthRow.KEY));
       housekeeping =
           new GarbageCollector(database, HOUSEKEEPING_EVENTS, config.deletedRangeBytes(), meter);
+      var removal = database.get(GarbageCollector.ROW);
+      if (removal != null) {
+        database.compactEarly(GarbageCollector.begun(removal));
+      }
       try (var rows = DatabaseSource.latest(database, meta)) {
         new LeaseRows(rows).leases(lease -> leases.set(lease.id(), lease));
         tenants = new Tenants(rows.tenants().stream().map(Account::new).toList());
@@ -396,7 +400,12 @@ public final class OpenStore {
   }
 
   /** Returns the revision up to which compacted rows may be removed now. */
-  private static long removable(Meta meta, boolean holding) {
+  private long removable(Meta meta, boolean holding) {
+    long early = database.asRead(meta).compact();
+    if (early > meta.compact()) {
+      // The holds of a store that lags so far are out of date.
+      return early;
+    }
     long unpinned = Math.min(meta.compact(), Journals.undoRevision(meta.journal()));
     return holding ? Math.min(unpinned, Journals.heldRevision(meta.journal())) : unpinned;
   }
@@ -463,6 +472,16 @@ public final class OpenStore {
     }
     try (now) {
       RangeCount.piece(now, first, database.counts());
+    }
+  }
+
+  /** As {@link GarbageCollector#shortenNames}. */
+  public void shortenDeletedNames() {
+    tidying.lock();
+    try {
+      housekeeping.shortenNames();
+    } finally {
+      tidying.unlock();
     }
   }
 

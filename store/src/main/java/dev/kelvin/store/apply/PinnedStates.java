@@ -31,7 +31,10 @@ final class PinnedStates implements AutoCloseable {
 
   /** Hands the state with this row over to the caller. */
   synchronized Optional<DatabaseSource> take(Meta meta) {
-    var found = states.stream().filter(state -> state.meta().equals(meta)).findFirst();
+    var found =
+        states.stream()
+            .filter(state -> database.asRead(state.meta()).equals(database.asRead(meta)))
+            .findFirst();
     found.ifPresent(states::remove);
     return found;
   }

@@ -169,8 +169,8 @@ final class Replay {
       case USERS -> applier.auth(AuthChanges.addNew(applier.auth(), entry.getUsers()));
       case COMPACTED_REVISION -> {
         long compacted = Math.max(state.compact(), entry.getCompactedRevision());
-        if (entry.getCompactedRevision() > afterRevision) {
-          // The sender may have only the events that the compaction left.
+        if (!mirroring && entry.getCompactedRevision() > afterRevision) {
+          // A migration may have only the events that the compaction left.
           applier.revisions().withholdChanges();
           state.cutHistory(compacted);
         } else {

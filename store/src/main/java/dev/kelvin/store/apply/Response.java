@@ -2,6 +2,7 @@ package dev.kelvin.store.apply;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.etcdserverpb.RangeResponse;
 import dev.kelvin.proto.mvccpb.KeyValue;
@@ -31,12 +32,18 @@ final class Response {
   private final WriteTxn state;
   private final Revisions revisions;
   private final Supplier<UnreadRanges> later;
+  private final long earlyCompaction;
+
+  /** Whether a range asks for rows that this member has removed before the others. */
+  private boolean unreadable;
 
   private long readBytes;
   private long keysLeft = BRIEF_KEYS;
   private @Nullable UnreadRanges unread;
 
-  Response(WriteTxn state, Revisions revisions, Supplier<UnreadRanges> later) {
+  Response(
+      WriteTxn state, Revisions revisions, Supplier<UnreadRanges> later, long earlyCompaction) {
+    this.earlyCompaction = earlyCompaction;
     this.state = state;
     this.revisions = revisions;
     this.later = later;
@@ -61,6 +68,10 @@ final class Response {
   RangeResponse range(RangeRequest request) {
     long now = revisions.soFar();
     long revision = request.getRevision() > 0 ? request.getRevision() : now;
+    if (request.getRevision() > 0 && revision < earlyCompaction) {
+      unreadable = true;
+      return RangeResponse.getDefaultInstance();
+    }
     if (keysLeft > 0
         && readBytes < BRIEF_BYTES
         && (Ranges.single(request.getRangeEnd()) || state.scansDirectly(revision))) {
@@ -83,6 +94,12 @@ final class Response {
   }
 
   Outcome of(Message response) {
+    if (unreadable) {
+      if (unread != null) {
+        unread.close();
+      }
+      return new Outcome.Failed(ApiError.TIMEOUT);
+    }
     return unread == null
         ? new Outcome.Done(response)
         : unread.of(response, Applier.MAX_ANSWER - readBytes);

@@ -77,7 +77,14 @@ public final class EtcdExport implements SnapshotContent {
               db.newIterator(
                   families.getLast(),
                   own(new ReadOptions().setFillCache(false).setReadaheadSize(READ_AHEAD_BYTES))));
-      meta = Meta.decode(db.get(Meta.ROW));
+      var stored = Meta.decode(db.get(Meta.ROW));
+      var removal = db.get(GarbageCollector.ROW);
+      // A member that waits for a snapshot can have removed more than it has compacted.
+      meta =
+          removal == null
+              ? stored
+              : stored.withRevisions(
+                  stored.revision(), Math.max(stored.compact(), GarbageCollector.begun(removal)));
       users = AuthRow.decode(db.get(AuthRow.KEY)).shared();
       tenants = TenantRows.read(db, own(new ReadOptions()));
       alarms =
@@ -85,7 +92,7 @@ public final class EtcdExport implements SnapshotContent {
               .map(alarm -> alarm.toMember().toByteArray())
               .sorted(Arrays::compareUnsigned)
               .toList();
-      hasCompactedRows = GarbageCollector.done(db.get(GarbageCollector.ROW)) < meta.compact();
+      hasCompactedRows = GarbageCollector.done(removal) < meta.compact();
       var counting = new Pass(new BoltWriter(null), origin);
       while (counting.step()) {
         if (cancelled.getAsBoolean()) {

@@ -61,6 +61,15 @@ public record RevisionSkips(List<RevisionSkip> all) {
   }
 
   /**
+   * Returns what a compaction at a revision can have meant. Whoever names a skipped one has counted
+   * back from a later one, so as many changes stay as were counted. The result can be negative.
+   */
+  public long meantByCompaction(long revision) {
+    long end = endOf(revision);
+    return end == revision ? revision : before(end, end - revision);
+  }
+
+  /**
    * Adds a skip to a journal, and drops those that are compacted.
    *
    * @return the revision up to which the store must be compacted

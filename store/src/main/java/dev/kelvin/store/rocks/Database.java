@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -44,6 +45,9 @@ public class Database {
   private static final long RETIRED = 1L << 62;
   private static final long LOG_BYTES = 4 << 20;
   private static final long MANIFEST_BYTES = 16 << 20;
+
+  /** By how much a larger manifest may exceed what it needs. It is RocksDB's default. */
+  private static final int MANIFEST_GROWTH_PERCENT = 500;
 
   /** Version of RocksDB's table files. It is the highest that Kelvin's first release can read. */
   private static final int TABLE_FORMAT = 7;
@@ -363,6 +367,38 @@ public class Database {
     // Some removals are still in memory. No space can be freed before they are on the disk.
     flush();
     return reclaim.run(db, families, paced);
+  }
+
+  /** Begins a new manifest. The old one has the first and the last key of each deleted file. */
+  public void renewManifest() {
+    try {
+      limitManifest(0, 0);
+      try {
+        // RocksDB looks at the limit when it notes the next file.
+        var rows = new RowBatch(events());
+        rows.delete(RowFormat.meta("none"));
+        write(rows);
+        flush();
+      } finally {
+        limitManifest(MANIFEST_BYTES, MANIFEST_GROWTH_PERCENT);
+      }
+    } catch (RocksDBException e) {
+      throw failure(e);
+    }
+  }
+
+  private void limitManifest(long bytes, int growthPercent) throws RocksDBException {
+    try {
+      db.setDBOptions(
+          RocksInternals.mutableOptions(
+              Map.of(
+                  "max_manifest_file_size", bytes, "max_manifest_space_amp_pct", growthPercent)));
+    } catch (RocksDBException e) {
+      // The options apply even if the disk has no room for the file that lists them.
+      if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.IOError) {
+        throw e;
+      }
+    }
   }
 
   public StoreSizes sizes() {

@@ -53,6 +53,13 @@ public final class DeletedRanges {
           ByteBuffer.wrap(value).getLong());
     }
 
+    Range joined(Range other) {
+      return new Range(
+          RowFormat.isBefore(first, other.first) ? first : other.first,
+          RowFormat.isBefore(last, other.last) ? other.last : last,
+          Math.max(revision, other.revision));
+    }
+
     byte[] value() {
       return ByteBuffer.allocate(Long.BYTES + first.length).putLong(revision).put(first).array();
     }
@@ -83,23 +90,19 @@ public final class DeletedRanges {
     changed.clear();
   }
 
+  /** Returns the row at which the ranges begin that can have this key or later ones. */
+  public static byte[] firstRow(ByteString from) {
+    return row(shortened(from));
+  }
+
   /**
-   * Returns the last revision at which a key of a range may have been deleted; 0 for none.
+   * Returns the last deletion in the range at an iterator; -1 if that range begins beyond an end.
    *
-   * @param rows ends with this table
    * @param end exclusive; null for none
    */
-  public static long lastDeletion(RocksIterator rows, ByteString from, @Nullable ByteString end) {
-    long revision = 0;
-    var bound = end == null ? null : end.toByteArray();
-    for (rows.seek(row(shortened(from))); rows.isValid(); rows.next()) {
-      var range = Range.of(rows);
-      if (bound != null && !RowFormat.isBefore(range.first, bound)) {
-        break;
-      }
-      revision = Math.max(revision, range.revision);
-    }
-    return revision;
+  public static long deletionAt(RocksIterator row, byte @Nullable [] end) {
+    var range = Range.of(row);
+    return end == null || RowFormat.isBefore(range.first, end) ? range.revision : -1;
   }
 
   private static byte[] shortened(ByteString key) {
@@ -123,6 +126,35 @@ public final class DeletedRanges {
     while (heapBytes > maxBytes && byLastKey.size() > 1) {
       merge(densest(List.copyOf(byLastKey.values())));
     }
+  }
+
+  /** Widens each range to prefixes that are one byte longer than what a live key gives away. */
+  void shorten(LivePrefixes live) throws RocksDBException {
+    var ranges = List.copyOf(byLastKey.values());
+    ranges.forEach(this::remove);
+    for (var range : ranges) {
+      var first = prefix(range.first, live);
+      var last = prefix(range.last, live);
+      var wide =
+          new Range(first, last.length < range.last.length ? endOf(last) : last, range.revision);
+      while (!byLastKey.isEmpty() && !RowFormat.isBefore(byLastKey.lastKey(), wide.first)) {
+        var overlapping = byLastKey.lastEntry().getValue();
+        remove(overlapping);
+        wide = wide.joined(overlapping);
+      }
+      put(wide);
+    }
+  }
+
+  private static byte[] prefix(byte[] name, LivePrefixes live) throws RocksDBException {
+    return Arrays.copyOf(name, Math.min(name.length, live.sharedBytes(name) + 1));
+  }
+
+  /** The last name with a prefix. */
+  private static byte[] endOf(byte[] prefix) {
+    var last = Arrays.copyOf(prefix, KEY_BYTES);
+    Arrays.fill(last, prefix.length, KEY_BYTES, (byte) 0xff);
+    return last;
   }
 
   /**
@@ -154,14 +186,14 @@ public final class DeletedRanges {
       var range = neighbours.get(i + 1);
       if (similarity[i] >= median) {
         remove(before);
-        range = new Range(before.first, range.last, Math.max(before.revision, range.revision));
+        range = range.joined(before);
         put(range);
       }
       before = range;
     }
   }
 
-  private static int commonBytes(byte[] key, byte[] other) {
+  static int commonBytes(byte[] key, byte[] other) {
     int at = Arrays.mismatch(key, other);
     return at < 0 ? key.length : at;
   }

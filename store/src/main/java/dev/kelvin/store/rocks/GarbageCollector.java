@@ -165,6 +165,23 @@ public final class GarbageCollector {
     }
   }
 
+  /**
+   * Cuts the names in the {@link DeletedRanges} down to one byte more than they share with a key
+   * that exists.
+   */
+  public void shortenNames() {
+    deleted = null;
+    try (var live = new LivePrefixes(database.db())) {
+      var ranges = new DeletedRanges(database.db(), deletedRangeBytes);
+      ranges.shorten(live);
+      var batch = new RowBatch(database.events());
+      ranges.writeTo(batch);
+      database.write(batch);
+    } catch (RocksDBException e) {
+      throw new StoreException(e);
+    }
+  }
+
   private void removeTimes(RowBatch batch, long beforeRevision) throws RocksDBException {
     try (var end = new Slice(RowFormat.numbered(RowFormat.TIME, beforeRevision));
         var options = new ReadOptions().setIterateUpperBound(end).setFillCache(false);

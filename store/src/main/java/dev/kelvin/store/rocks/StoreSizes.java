@@ -13,17 +13,4 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record StoreSizes(
-    long totalBytes, long inUseBytes, long mergeBytes, long deletionBytes, long unflushedBytes) {
-  /**
-   * Whether small values may be in the index, too. The reserve grows by twice the index, so they
-   * must not take much of what the store could otherwise hold.
-   *
-   * @param freeBytes what the disk has beyond the reserve
-   * @param quotaBytes 0 for none
-   */
-  public boolean hasRoomForInlineValues(long freeBytes, long quotaBytes) {
-    long mostBytes =
-        Math.min(totalBytes + freeBytes, quotaBytes == 0 ? Long.MAX_VALUE : quotaBytes);
-    return inUseBytes < mostBytes / 2 && deletionBytes < mostBytes / 16;
-  }
-}
+    long totalBytes, long inUseBytes, long mergeBytes, long deletionBytes, long unflushedBytes) {}

@@ -74,7 +74,7 @@ public final class DatabaseSource implements Source, AutoCloseable {
         // The last iterator of a replaced file would otherwise delete it.
         options.setReadTier(ReadTier.BLOCK_CACHE_TIER).setBackgroundPurgeOnIteratorCleanup(true);
       }
-      this.meta = meta == null ? Meta.decode(get(Meta.ROW)) : meta;
+      this.meta = meta == null ? database.asRead(Meta.decode(get(Meta.ROW))) : meta;
     } catch (RuntimeException e) {
       close();
       throw e;
@@ -87,7 +87,10 @@ public final class DatabaseSource implements Source, AutoCloseable {
    * @param known is asked after the snapshot was taken; returns its state row, or null to read it
    */
   static DatabaseSource brief(CachedDatabase database, Supplier<Meta> known, boolean memoryOnly) {
-    return new DatabaseSource(database, null, database.db().getSnapshot(), known.get(), memoryOnly);
+    var snapshot = database.db().getSnapshot();
+    var meta = known.get();
+    return new DatabaseSource(
+        database, null, snapshot, meta == null ? null : database.asRead(meta), memoryOnly);
   }
 
   /** The current state. Later writes do not change it. */
@@ -127,6 +130,11 @@ public final class DatabaseSource implements Source, AutoCloseable {
 
   ReadOptions options() {
     return options;
+  }
+
+  /** As {@link CachedDatabase#earlyCompaction}. */
+  public long earlyCompaction() {
+    return database.earlyCompaction();
   }
 
   public Meta meta() {
@@ -362,11 +370,6 @@ public final class DatabaseSource implements Source, AutoCloseable {
   long firstWatchable() {
     // A copy can lack events of the compacted revision itself: its source had compacted further.
     return Math.max(0, meta.compact() + (Journals.isCopy(meta.journal()) ? 1 : 0));
-  }
-
-  /** Returns the row of an event that this state has. */
-  byte[] eventRow(long mod, int sub) {
-    return events.row(mod, sub);
   }
 
   private ChangesRead changes(long from, int sub, long last, Predicate<Change> visitor) {

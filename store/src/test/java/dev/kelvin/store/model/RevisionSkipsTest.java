@@ -45,6 +45,20 @@ class RevisionSkipsTest {
   }
 
   @Test
+  void aCompactionAmongSkippedRevisionsKeepsAsManyChangesAsWereCounted() {
+    var journal = JournalState.newBuilder();
+    RevisionSkips.add(journal, 0, 50, 10_000);
+    RevisionSkips.add(journal, 0, 10_010, 20_000);
+    var skips = RevisionSkips.of(journal.build());
+
+    assertEquals(20_000, skips.meantByCompaction(20_000));
+    assertEquals(10_005, skips.meantByCompaction(20_000 - 5));
+    assertEquals(40, skips.meantByCompaction(20_000 - 20));
+    assertTrue(skips.meantByCompaction(20_000 - 1000) < 0);
+    assertTrue(skips.meantByCompaction(51) < 0, "a revision of the lost history");
+  }
+
+  @Test
   void aLaterRestoreGoesOnBeyondAnEarlierOne() {
     long now = Instant.parse("2027-01-01T00:00:00Z").toEpochMilli();
     for (long highest : List.of(1L, 1_000_000_000L, 1L << 48)) {

@@ -61,7 +61,12 @@ public final class KvService {
                 .transactions()
                 .admit(in, call, held -> Call.handle(this::txn, TXN, in, held)),
         "Compact",
-        (in, call) -> parseWrite(CompactionRequest.parser(), in, call, requests.writes()::compact));
+        (in, call) ->
+            parseWrite(
+                CompactionRequest.parser(),
+                in,
+                call,
+                (request, _, exchange) -> requests.writes().compact(request, exchange)));
   }
 
   private void txn(byte[] request, Exchange exchange) throws InvalidProtocolBufferException {
