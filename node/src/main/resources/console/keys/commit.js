@@ -3,19 +3,14 @@ import * as api from "../shared/api.js";
 import { prefixRange } from "../shared/bytes.js";
 import { patiently, write } from "../shared/outcome.js";
 import { call } from "../shared/session.js";
-import { differs } from "./plan.js";
 
 /**
  * Makes all changes or none. Returns their revision, or nothing if one of the keys is not as it was before.
  * @param {api.Change[]} changes
- * @param {object} options
- * @param {boolean} [options.undo] whether the history is to show the changes as one
- * @param {api.Change[]} [options.sources] further keys that must be as they were before
- * @param {() => Promise<boolean>} [options.isOutdated] a further check, just before each copy is sent
+ * @param {api.Change[]} sources further keys that must be as they were before
  */
-export async function commit(changes, { undo, sources = [], isOutdated } = {}) {
+export async function commit(changes, sources = []) {
   const request = {
-    undo,
     compare: [...changes, ...sources].map(({ key, before }) => ({
       key: btoa(key),
       target: "MOD",
@@ -30,7 +25,6 @@ export async function commit(changes, { undo, sources = [], isOutdated } = {}) {
   const seenRevision = await patiently(() => api.currentRevision(changes[0].key));
   return write(
     async () => {
-      if (await isOutdated?.()) return undefined;
       const { succeeded, header } = await call("kv/txn", request);
       return succeeded ? Number(header.revision) : undefined;
     },
@@ -48,7 +42,10 @@ async function revisionOf(changes, seenRevision) {
   const revision = changed.get(keys[0]);
   if (!revision || keys.some((key) => changed.get(key) !== revision)) return undefined;
   const written = await api.entriesAt(keys, revision);
-  return changes.some(({ after }, i) => differs({ before: written[i], after })) ? undefined : revision;
+  const isMade = changes.every(
+    ({ after }, i) => written[i]?.value === after?.value && written[i]?.lease === after?.lease,
+  );
+  return isMade ? revision : undefined;
 }
 
 /** @typedef {{keys: number, revision: number}} Deletion */

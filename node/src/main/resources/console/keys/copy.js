@@ -6,9 +6,17 @@ import { html } from "../shared/preact.js";
 import { go } from "../shared/route.js";
 import { Dialog, Field, Name } from "../shared/widgets.js";
 import { commit } from "./commit.js";
-import { isOfAnotherTenant } from "./foreign-leases.js";
-import { reversed } from "./plan.js";
 import { undoable } from "./undo.js";
+
+/**
+ * To renew a lease, its holder needs the right to write all its keys. So a key from elsewhere would take it away.
+ * @param {string} lease @param {string} key
+ */
+async function isOfAnotherTenant(lease, key) {
+  const others = (await api.tenants()).filter((other) => !key.startsWith(other.prefix));
+  const keys = others.length ? await api.leaseKeys(lease) : [];
+  return keys.some((attached) => others.some((other) => attached.startsWith(other.prefix)));
+}
 
 /** @param {{entry: api.Entry, renames?: boolean}} props */
 export function CopyKey({ entry, renames }) {
@@ -20,7 +28,7 @@ export function CopyKey({ entry, renames }) {
     const key = parseKey(fields.key);
     if (key === entry.key) throw new Error("Give another name.");
     const lease = fields.lease ? entry.lease : "";
-    if (lease && (await isOfAnotherTenant(lease, key, await api.tenants())))
+    if (lease && (await isOfAnotherTenant(lease, key)))
       throw new Error("The lease belongs to another tenant, which could not renew it any more. Clear the box for it.");
     // The put comes first. The lease of a key with a TTL would end with the deletion.
     const [target, source] = [
@@ -28,7 +36,7 @@ export function CopyKey({ entry, renames }) {
       { key: entry.key, before: entry },
     ];
     const changes = renames ? [target, source] : [target];
-    const revision = await commit(changes, { sources: renames ? [] : [source] });
+    const revision = await commit(changes, renames ? [] : [source]);
     if (!revision) {
       throw new Error(
         (await patiently(() => api.entryAt(key, 0)))
@@ -36,7 +44,8 @@ export function CopyKey({ entry, renames }) {
           : "Somebody else has changed this key. Nothing was written. Cancel to see it.",
       );
     }
-    notify(undoable(`${renames ? "Renamed" : "Copied"} 1 key.`, { key: entry.key }, () => reversed(changes, revision)));
+    const keys = changes.map((change) => change.key);
+    notify(undoable(`${renames ? "Renamed" : "Copied"} 1 key.`, { key: entry.key }, [revision], keys));
     go("keys", { key });
   }
 

@@ -5,7 +5,6 @@ import { html } from "../shared/preact.js";
 import { call } from "../shared/session.js";
 import { Dialog, Name, Notice, loaded } from "../shared/widgets.js";
 import { commit, deletePrefix } from "./commit.js";
-import { reversed, stateAt } from "./plan.js";
 import { undoable } from "./undo.js";
 
 /** @param {{leased: boolean}} props whether a key has a lease */
@@ -21,10 +20,9 @@ export function DeleteKey({ entry }) {
   const { notify } = useApp();
   const { key } = entry;
   async function remove() {
-    const changes = [{ key, before: entry }];
-    const revision = await commit(changes);
+    const revision = await commit([{ key, before: entry }]);
     if (!revision) throw new Error("Somebody else has changed this key. Nothing was deleted. Cancel to see it.");
-    notify(undoable("Deleted 1 key.", { key }, () => reversed(changes, revision)));
+    notify(undoable("Deleted 1 key.", { key }, [revision]));
   }
   return html`<${Dialog} danger title="Delete this key?" verb="Delete 1 key" action=${remove}><${Name} of=${key} /><${WayBack} leased=${Boolean(entry.lease)} /><//>`;
 }
@@ -40,16 +38,7 @@ export function DeletePrefix({ prefix }) {
       counted.reload();
       throw new Error("Somebody else has changed these keys. Nothing was deleted. They are counted again.");
     }
-    const { keys, revision } = deletion;
-    /** @param {import("./plan.js").Check} check */
-    async function wayBack(check) {
-      const entries = await stateAt({ prefix }, revision - 1, check);
-      return reversed(
-        entries.map((before) => ({ key: before.key, before })),
-        revision,
-      );
-    }
-    notify(undoable(`Deleted ${count(keys, "key")}.`, { prefix }, wayBack));
+    notify(undoable(`Deleted ${count(deletion.keys, "key")}.`, { prefix }, [deletion.revision]));
   }
   return html`<${Dialog} danger title="Delete all keys with this prefix?" verb=${keys > 0 && `Delete ${count(keys, "key")}`} action=${remove}>
     <${Name} of=${prefix} />

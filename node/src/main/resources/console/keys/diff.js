@@ -83,12 +83,13 @@ export function LeaseChange({ before, after }) {
 
 /**
  * A line that opens to the difference.
- * @param {{change: Change, action?: ReturnType<typeof actionOf>, expanded?: boolean, footer?: Markup, children: Markup}} props
+ * @param {{change: Change, action?: ReturnType<typeof actionOf>, expanded?: boolean, content?: Markup, footer?: Markup, children: Markup}} props
+ * content stands in place of the difference
  */
-export function ChangeRow({ change, action = actionOf(change), expanded = false, footer, children }) {
+export function ChangeRow({ change, action = actionOf(change), expanded = false, content, footer, children }) {
   const [open, setOpen] = useState(expanded);
   return html`<details open=${open} onToggle=${(/** @type {EventOf<HTMLDetailsElement>} */ event) => setOpen(event.currentTarget.open)}>
     <summary class="row"><span class="badge action ${{ create: "good", update: "info", delete: "error" }[action]}">${action}</span>${action === "update" && html`<${LeaseChange} ...${change} />`}${children}</summary>
-    ${open && html`<div class="stack tight"><${Diff} before=${change.before?.value} after=${change.after?.value} />${footer}</div>`}
+    ${open && html`<div class="stack tight">${content || html`<${Diff} before=${change.before?.value} after=${change.after?.value} />`}${footer}</div>`}
   </details>`;
 }

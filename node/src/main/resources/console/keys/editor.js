@@ -8,7 +8,6 @@ import { go } from "../shared/route.js";
 import { Choice, Dialog, Failure, Field, Name, Notice } from "../shared/widgets.js";
 import { commit } from "./commit.js";
 import { Diff, LeaseChange } from "./diff.js";
-import { reversed } from "./plan.js";
 import { FORMATS, formatOf, syntaxError } from "./syntax.js";
 import { undoable } from "./undo.js";
 
@@ -77,7 +76,7 @@ export function Editor({ name, entry }) {
       setBase(current);
       throw new Error(`Somebody else has ${current ? "changed" : "deleted"} this key. Nothing was saved.`);
     }
-    notify(undoable(`Saved as revision ${revision}.`, { key }, () => reversed(changes, revision)));
+    notify(undoable(`Saved as revision ${revision}.`, { key }, [revision]));
     go("keys", { key });
   }
 

@@ -1,12 +1,22 @@
 // The file of an export, as docs/export.md describes it. The command line writes the same bytes.
 import { decode, encode } from "../shared/bytes.js";
 import { leaseId, parseLeaseId } from "../shared/format.js";
-import { MAX_STATE_BYTES, TOO_MUCH, memoryBytes } from "./plan.js";
 
 /** @import {Content} from "../shared/api.js" */
 /** @typedef {{prefix: string, revision: string, entries: Content[]}} Export */
 
 const FORMAT = "kelvin-export-1";
+
+/** What the browser keeps of a file. */
+export const MAX_STATE_BYTES = 32 << 20;
+export const TOO_MUCH =
+  "These keys are too much for a browser. The commands kelvin export and kelvin import have no limit.";
+
+/** What a key takes in memory beside its bytes. */
+const ENTRY_BYTES = 200;
+
+/** @param {Content} entry */
+export const memoryBytes = ({ key, value }) => ENTRY_BYTES + key.length + value.length;
 
 /** What terminals obey, and what editors change. */
 const UNSAFE = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f\u2028\u2029\ufeff\ufffd]/;

@@ -3,14 +3,30 @@ import { count, size } from "../shared/format.js";
 import { useLoad } from "../shared/hooks.js";
 import { html } from "../shared/preact.js";
 import { Dialog, Name, loaded } from "../shared/widgets.js";
-import { formatExport } from "./export-file.js";
-import { stateAt } from "./plan.js";
+import { MAX_STATE_BYTES, TOO_MUCH, formatExport, memoryBytes } from "./export-file.js";
+
+/** @param {string} prefix @param {number} revision @param {() => void} check throws if nobody waits any more */
+async function stateAt(prefix, revision, check) {
+  /** @type {api.Entry[]} */
+  const entries = [];
+  let bytes = 0;
+  let from = "";
+  do {
+    check();
+    const page = await api.folder(prefix, { from, revision, recursive: true });
+    entries.push(...page.entries);
+    for (const entry of page.entries) bytes += memoryBytes(entry);
+    if (bytes > MAX_STATE_BYTES) throw new Error(TOO_MUCH);
+    from = page.next;
+  } while (from);
+  return entries;
+}
 
 /** @param {{prefix: string, at: number}} props */
 export function ExportDialog({ prefix, at }) {
   const state = useLoad(async (/** @type {(partial: undefined) => void} */ progress) => {
     const { revision } = await api.folder(prefix, { revision: at, limit: 1 });
-    const entries = await stateAt({ prefix }, revision, () => progress(undefined));
+    const entries = await stateAt(prefix, revision, () => progress(undefined));
     return { revision, keys: entries.length, file: formatExport({ prefix, revision: String(revision), entries }) };
   }, []);
   const { revision, keys, file } = state.data ?? {};

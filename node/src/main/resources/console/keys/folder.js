@@ -54,9 +54,10 @@ export function FolderView({ route: { prefix, search, from, at } }) {
   }
 
   // Beside the matches of a search, an action on the whole folder would seem to mean only them.
+  const showsMatches = Boolean(search || (name && !hasKeys));
   const actions = html`
-    <a class="button" href=${link("usage", { prefix })}>Usage</a>
-    <button data-key="h" onClick=${() => open(html`<${FolderHistory} prefix=${prefix} writable=${writable} />`)}>History</button>
+    ${!showsMatches && html`<a class="button" href=${link("usage", { prefix })}>Usage</a>`}
+    ${!showsMatches && html`<button data-key="h" onClick=${() => open(html`<${FolderHistory} prefix=${prefix} writable=${writable} />`)}>History</button>`}
     ${hasKeys && prefixReadable && html`<button onClick=${() => open(html`<${ExportDialog} prefix=${prefix} at=${at} />`)}>Export</button>`}
     ${!at && partlyWritable && html`<button onClick=${() => open(html`<${ImportDialog} folder=${folder} />`)}>Import</button>`}
     ${!at && hasKeys && writable && prefix && html`<button class="danger" onClick=${() => open(html`<${DeletePrefix} prefix=${prefix} />`)}>Delete all</button>`}
@@ -69,7 +70,7 @@ export function FolderView({ route: { prefix, search, from, at } }) {
       </form>
       ${search ? html`<a class="button" href=${link("keys", { prefix, at })}>End the search</a>` : actions}
     </div>
-    <${PastNotice} scope=${{ prefix }} at=${at} timeMillis=${page.data?.timeMillis} writable=${writable && !search} />
+    <${PastNotice} scope=${{ prefix }} at=${at} timeMillis=${page.data?.timeMillis} writable=${writable && !showsMatches} />
     ${loaded(page, content)}`;
 }
 

@@ -1,61 +1,55 @@
-import * as api from "../shared/api.js";
-import { parseKey, showKey } from "../shared/bytes.js";
+import { folderOf, parseKey, showKey } from "../shared/bytes.js";
 import { count } from "../shared/format.js";
 import { useApp, useLoad } from "../shared/hooks.js";
 import { html, useState } from "../shared/preact.js";
-import { Dialog, Field, Name, loaded } from "../shared/widgets.js";
+import { Dialog, Failure, Field, Loading, Name } from "../shared/widgets.js";
 import { parseExport } from "./export-file.js";
-import { foreignLeases } from "./foreign-leases.js";
-import { stepsTo } from "./plan.js";
 import { preview } from "./undo.js";
+
+/**
+ * Keeps a file where it was, or puts it into the folder. The beginning of a name stays a part of the keys.
+ * @param {string} filePrefix @param {string} folder
+ */
+const offeredPrefix = (filePrefix, folder) =>
+  filePrefix.startsWith(folder) ? filePrefix : folder + filePrefix.slice(folderOf(filePrefix).length);
 
 /** @param {{folder: string}} props the one that is open */
 export function ImportDialog({ folder }) {
   const { open } = useApp();
-  const [chosen, choose] = useState(/** @type {File | undefined} */ (undefined));
-  const state = useLoad(
+  const [chosen, choose] = useState(/** @type {{file: File, field: HTMLInputElement} | undefined} */ (undefined));
+  const { data: file, error } = useLoad(
     async (/** @type {(partial: undefined) => void} */ progress) => {
       progress(undefined);
-      return chosen && parseExport(chosen);
+      return (
+        chosen &&
+        parseExport(chosen.file).catch((mistake) => {
+          // A browser reads a changed file only if it is chosen again, and reports only the choice of another one.
+          if (chosen.field.files?.[0] === chosen.file) chosen.field.value = "";
+          throw new Error(`${mistake.message} Choose the file again when it is corrected.`);
+        })
+      );
     },
     [chosen],
   );
-  const file = state.data;
 
   /** @param {import("./export-file.js").Export} file @param {Record<string, string>} fields */
-  async function showPreview(file, fields) {
+  function showPreview(file, fields) {
     const prefix = parseKey(fields.prefix);
-    const entries = file.entries.map((entry) => ({ ...entry, key: prefix + entry.key.slice(file.prefix.length) }));
-    if (entries[0]?.key === "") throw new Error("Give a prefix, because a key of the file is only its prefix.");
-    const { prefixReadable, prefixWritable } = await api.folder(prefix, { limit: 1 });
-    if (!prefixReadable || !prefixWritable) throw new Error("You need the right to read and write the whole prefix.");
-    open(
-      preview(
-        html`Import into ${prefix ? html`<${Name} of=${prefix} />` : "all keys"}`,
-        { prefix },
-        async (check) => {
-          const steps = (await stepsTo({ prefix }, entries, check)).filter((step) => step.after || fields.prune);
-          return { steps, skips: [], foreignLeases: await foreignLeases(steps, prefix, prefix !== file.prefix, check) };
-        },
-        false,
-      ),
-    );
+    const title = html`Import into ${prefix ? html`<${Name} of=${prefix} />` : "all keys"}`;
+    open(preview(title, { prefix }, { file: { ...file, prune: Boolean(fields.prune) } }));
   }
 
   return html`<${Dialog} continues title="Import keys" verb=${file && "Preview"} action=${(/** @type {Record<string, string>} */ fields) => file && showPreview(file, fields)}>
     <${Field} label="File" type="file" hint="From Export, or from kelvin export."
-      onChange=${(/** @type {EventOf<HTMLInputElement>} */ event) => choose(event.currentTarget.files?.[0])} />
+      onChange=${(/** @type {EventOf<HTMLInputElement>} */ { currentTarget: field }) => choose(field.files?.[0] && { file: field.files[0], field })} />
+    <${Failure} error=${error} />
+    ${chosen && !file && !error && html`<${Loading} />`}
     ${
-      chosen &&
-      loaded(
-        state,
-        () =>
-          file &&
-          html`
+      file &&
+      html`
       <p>The file has ${count(file.entries.length, "key")}.</p>
-      <${Field} label="Prefix" class="name" name="prefix" defaultValue=${showKey(file.prefix.startsWith(folder) ? file.prefix : folder)} hint=${`It replaces the prefix of the file, "${showKey(file.prefix)}", in all its keys.`} />
-      <label class="row"><input type="checkbox" name="prune" />Delete the keys with the prefix that the file lacks</label>`,
-      )
+      <${Field} label="Prefix" class="name" name="prefix" defaultValue=${showKey(offeredPrefix(file.prefix, folder))} hint=${`It replaces the prefix of the file, "${showKey(file.prefix)}", in all its keys.`} />
+      <label class="row"><input type="checkbox" name="prune" />Delete the keys with the prefix that the file lacks</label>`
     }
   <//>`;
 }

@@ -7,7 +7,7 @@ import { ActionsHead, Dialog, Field, Loading, Name, Notice, Table, loaded } from
 import { Author } from "./author.js";
 import { UndoButton } from "./undo.js";
 
-/** @param {{scope: import("./plan.js").Scope, at: number, timeMillis?: number, writable?: boolean}} props the time is missing until the revision is read */
+/** @param {{scope: import("./undo-steps.js").Scope, at: number, timeMillis?: number, writable?: boolean}} props the time is missing until the revision is read */
 export const PastNotice = ({ scope, at, timeMillis, writable }) =>
   at > 0 &&
   html`<${Notice} level="warning" title=${timeMillis !== undefined && "This is the past"} action=${html`
@@ -37,8 +37,8 @@ export function FolderHistory({ prefix, writable }) {
       if (!revisions.length) return html`<p class="muted">The history has no change of these keys.</p>`;
       return html`<${Table} head=${html`<th>Revision</th><th>Time</th><th>Author</th><th class="main">Latest changes</th><${ActionsHead} />`}>
         ${revisions.map(
-          ({ revision, timeMillis, author, firstKey, puts, deletions }) => html`<tr>
-          <td><a href=${link("keys", { prefix, at: revision })}>${revision}</a></td>
+          ({ revision, firstRevision, timeMillis, author, firstKey, puts, deletions }) => html`<tr>
+          <td>${firstRevision < revision && `${firstRevision} to `}<a href=${link("keys", { prefix, at: revision })}>${revision}</a></td>
           <td>${time(timeMillis)}</td>
           <td><${Author} of=${author} /></td>
           <td><div class="row">
@@ -46,7 +46,7 @@ export function FolderHistory({ prefix, writable }) {
             ${deletions > 0 && html`<span class="badge error">${count(deletions, "deletion")}</span>`}
             <span><${Name} of=${firstKey} />${puts + deletions > 1 && ", …"}</span>
           </div></td>
-          <td class="actions">${writable && html`<${UndoButton} plain scope=${{ prefix }} revision=${revision - 1}>Undo from here<//>`}</td>
+          <td class="actions">${writable && html`<${UndoButton} plain scope=${{ prefix }} revision=${firstRevision - 1}>Undo from here<//>`}</td>
         </tr>`,
         )}
       <//>`;

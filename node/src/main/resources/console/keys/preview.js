@@ -1,134 +1,171 @@
 import * as api from "../shared/api.js";
 import { count, number } from "../shared/format.js";
 import { useApp, useLoad } from "../shared/hooks.js";
+import { UnknownOutcome, patiently, write } from "../shared/outcome.js";
 import { html, useMemo, useRef, useState } from "../shared/preact.js";
 import { go } from "../shared/route.js";
 import { Dialog, Name, Notice, loaded } from "../shared/widgets.js";
-import { ChangeRow, actionOf } from "./diff.js";
-import { unusableLeases } from "./foreign-leases.js";
-import { leaseObstacle, transactions, writable } from "./plan.js";
-import { lackOfRoom, limitedTenants, shrinkingFirst } from "./room.js";
-import { Writer } from "./writer.js";
+import { ChangeRow, Diff } from "./diff.js";
+import { START, nextStep } from "./undo-steps.js";
 
-/** @import {Check, Plan, Scope, Skip, Step} from "./plan.js" */
+/** @import {Planned, Scope, Source, Undo} from "./undo-steps.js" */
+/** @typedef {Awaited<ReturnType<typeof plan>>} Plan */
 
 const LISTED_KEYS = 200;
 
+/** The first ones of any number of changes. */
+class List {
+  /** @type {Planned[]} */
+  first = [];
+  length = 0;
+
+  /** @param {Planned} change */
+  add(change) {
+    if (++this.length <= LISTED_KEYS) this.first.push(change);
+  }
+}
+
+/** @param {Undo} undo @param {() => void} check throws if nobody waits any more */
+async function plan(undo, check) {
+  const [replaced, created, skips] = [new List(), new List(), new List()];
+  let last = START;
+  while (!last.planned) {
+    last = await patiently(async () => {
+      check();
+      return nextStep(undo, last);
+    });
+    for (const change of last.changes)
+      ({ skip: skips, create: created, update: replaced, delete: replaced })[change.action].add(change);
+  }
+  const listed = [...replaced.first, ...created.first].slice(0, LISTED_KEYS);
+  return { undo, last, skips, listed, keys: replaced.length + created.length };
+}
+
 /**
- * Shows what an undo or an import would write, and writes it.
- * @param {{undo: boolean, title: Markup, scope: Scope, load: (check: Check) => Promise<Plan>, report: (text: string, wayBack: Step[]) => Markup}} props
+ * Shows what an undo or an import would write, and has it written.
+ * @param {{title: Markup, scope: Scope, source: Source, report: (text: string, revisions: number[]) => Markup}} props
  * report makes the message after the writes
  */
-export function Preview({ title, scope, load, report, undo }) {
-  const { overview, notify } = useApp();
+export function Preview({ title, scope, source, report }) {
+  const { notify } = useApp();
   const [detach, setDetach] = useState(false);
   const [writtenKeys, setWrittenKeys] = useState(0);
-  const [{ conflicts, doubts }, setLeft] = useState(
-    /** @type {Record<string, Skip[]>} */ ({ conflicts: [], doubts: [] }),
+  const [attempt, setAttempt] = useState({ plan: /** @type {Plan | undefined} */ (undefined), left: new List() });
+  // Of all attempts.
+  const total = useRef({ keys: 0, revisions: /** @type {Set<number>} */ (new Set()) }).current;
+  const preview = useLoad(
+    (/** @type {(partial: undefined) => void} */ progress) =>
+      plan({ scope, source, detach }, () => progress(undefined)),
+    [detach],
   );
-  // Of all attempts, by key.
-  const wayBack = useRef(/** @type {Map<string, Step>} */ (new Map())).current;
-  const preview = useLoad(async (/** @type {(partial: undefined) => void} */ progress) => {
-    const check = () => progress(undefined);
-    check();
-    const plan = await load(check);
-    const leases = await unusableLeases(plan.steps, overview.root, check);
-    plan.foreignLeases?.forEach((lease) => leases.foreign.add(lease));
-    const tenants = limitedTenants(await api.tenants(), plan.steps);
-    return { plan, leases, tenants, endedKeys: plan.steps.filter((step) => leaseObstacle(step, leases)).length };
-  }, []);
-  const { steps, skips, batches, lacks } = useMemo(() => {
-    if (!preview.data) return { steps: [], skips: [], batches: [], lacks: [] };
-    const { plan, leases, tenants } = preview.data;
-    const { steps, skips } = writable(plan, leases, detach, overview);
-    const batches = transactions(steps, overview);
-    // One transaction is refused as a whole.
-    if (batches.length <= 1 || !tenants.length) return { steps, skips, batches, lacks: [] };
-    const lacks = tenants.flatMap((tenant) => lackOfRoom(tenant, steps) ?? []);
-    return { steps, skips, batches: transactions(shrinkingFirst(steps), overview), lacks };
-  }, [preview.data, detach]);
+  const { data } = preview;
 
-  async function write() {
-    const writer = new Writer(undo, overview.root);
-    const failure = await writer.write(batches, setWrittenKeys).then(
-      () => writer.conflicts.length > 0 && `${count(writer.conflicts.length, "key")} changed since the preview.`,
-      (error) => error.message,
-    );
-    writer.wayBack.forEach((step) => wayBack.set(step.key, step));
-    const skipped = skips.length ? ` Skipped ${number(skips.length)}.` : "";
-    if (wayBack.size) notify(report(`Changed ${count(wayBack.size, "key")}.${skipped}`, [...wayBack.values()]));
-    else if (!failure) notify("Somebody else has made these changes already.");
+  /** @param {Plan} plan */
+  async function carryOut(plan) {
+    const left = new List();
+    let { last } = plan;
+    let failure = "";
+    let doubt = "";
+    try {
+      while (last.cursor) {
+        const next = await write(
+          () => nextStep(plan.undo, last),
+          async () => undefined,
+        );
+        last = /** @type {typeof last} */ (next);
+        last.changes.forEach((change) => left.add(change));
+        last.revisions.forEach((revision) => total.revisions.add(revision));
+        setWrittenKeys(last.restored);
+      }
+    } catch (error) {
+      failure = /** @type {Error} */ (error instanceof UnknownOutcome ? error.cause : error).message;
+      if (error instanceof UnknownOutcome && last.txnKeys)
+        doubt = ` Up to ${number(last.txnKeys)} more may have been, which Undo does not revert.`;
+    }
+    // The last step only releases the pin, which expires otherwise.
+    if (last.written) failure = last.conflicts ? `${count(last.conflicts, "key")} changed since the preview.` : "";
+    total.keys += last.restored;
+    const skips = plan.skips.length + left.length;
+    const text = `Changed ${count(total.keys, "key")}.${skips ? ` Skipped ${number(skips)}.` : ""}`;
+    if (total.keys) notify(report(text, [...total.revisions]));
+    else if (!failure) notify(text);
     if (!failure) return go("keys", scope);
     setWrittenKeys(0);
-    setLeft({ conflicts: writer.conflicts, doubts: writer.doubts });
+    setAttempt({ plan, left });
     preview.reload();
-    const doubt = writer.doubts.length
-      ? ` ${number(writer.doubts.length)} more may have been, which Undo does not revert.`
-      : "";
     throw new Error(
-      `${failure} ${number(writer.wayBack.length)} of ${count(steps.length, "key")} were written.${doubt} The new preview shows what still differs.`,
+      `${failure} ${number(last.restored)} of ${count(plan.keys, "key")} were written.${doubt} The new preview shows what still differs.`,
     );
   }
 
-  return html`<${Dialog} wide title=${title} danger=${steps.some((step) => step.before)}
-    verb=${steps.length > 0 && !lacks.length && `Change ${count(steps.length, "key")}`} action=${write}>
+  const isCurrent = data && data !== attempt.plan && data.undo.detach === detach;
+  return html`<${Dialog} wide title=${title} danger=${data && data.keys > data.last.creates} action=${() => data && carryOut(data)}
+    verb=${isCurrent && data.keys > 0 && data.last.writable && !data.last.obstacle && `Change ${count(data.keys, "key")}`}>
     ${loaded(
       preview,
-      (data) => html`
-      <${Skips} skips=${skips} label="Keys that are skipped" />
+      (data) =>
+        data &&
+        html`
+      <${Skips} skips=${data.skips} label="Keys that are skipped" />
       ${
-        data?.endedKeys
-          ? html`<label class="row">
+        (detach || data.last.keysWithoutLease > 0) &&
+        html`<label class="row">
         <input type="checkbox" checked=${detach} onChange=${() => setDetach(!detach)} />
-        Also write ${count(data.endedKeys, "key")} whose lease has ended${data.leases.foreign.size ? " or belongs to another prefix" : ""}. Without a lease, a key never expires.
+        Also write ${count(data.last.keysWithoutLease, "key")} whose lease has ended${data.last.foreignLeases ? " or belongs to another prefix" : ""}. Without a lease, a key never expires.
       </label>`
-          : ""
       }
       ${
-        batches.length > 1 &&
+        data.last.transactions > 1 &&
         html`<${Notice} level="warning" title="This is not atomic">
-        It takes ${count(batches.length, "transaction")}. Keep this page open until the end.
+        It takes ${count(data.last.transactions, "transaction")}. Keep this page open until the end.
       <//>`
       }
-      ${lacks.map((lack) => html`<${Notice} level="error" title=${lack}>Nothing can be written until root raises the limit.<//>`)}
-      <${Steps} steps=${steps} />
-      ${writtenKeys > 0 && html`<progress aria-label="Written keys" value=${writtenKeys} max=${steps.length} />`}`,
+      ${data.last.obstacle && html`<${Notice} level="error" title="There is no room for this">${data.last.obstacle.replace(/^./, (first) => first.toUpperCase())}.<//>`}
+      ${!data.last.writable && html`<${Notice} level="error">You need the right to read and write all of these keys.<//>`}
+      <${Changes} plan=${data} />
+      ${writtenKeys > 0 && html`<progress aria-label="Written keys" value=${writtenKeys} max=${data.keys} />`}`,
     )}
-    <${Skips} skips=${conflicts} label="Keys that were left as they are" />
-    <${Skips} skips=${doubts} label="Keys that may have been written" />
+    <${Skips} skips=${attempt.left} label="Keys that were left as they are" />
   <//>`;
 }
 
-/** @param {{steps: Step[]}} props */
-const Steps = ({ steps }) =>
+/** Those that replace something come first. @param {{plan: Plan}} props */
+const Changes = ({ plan }) =>
   useMemo(() => {
-    if (!steps.length) return html`<p>There is nothing to write.</p>`;
-    const totals = ["create", "update", "delete"].map(
-      (action) => `${number(steps.filter((step) => actionOf(step) === action).length)} to ${action}`,
-    );
-    // Those that replace something come first.
-    const listed = steps.toSorted((a, b) => Number(!a.before) - Number(!b.before)).slice(0, LISTED_KEYS);
+    if (!plan.keys) return html`<p>There is nothing to write.</p>`;
+    const { creates, updates, deletes } = plan.last;
     return html`
-      <p>${totals.join(", ")}. These are new writes, and watchers see them.</p>
+      <p>${number(creates)} to create, ${number(updates)} to update, ${number(deletes)} to delete. These are new writes, and watchers see them.</p>
       <div class="card list">
-        ${listed.map(
-          (step) => html`<${ChangeRow} key=${step.key} change=${step} expanded=${steps.length === 1}>
-          <${Name} of=${step.key} />${!step.after && step.before?.lease && html`<span class="badge warning">has a live lease</span>`}
+        ${plan.listed.map(
+          (change) => html`<${ChangeRow} key=${change.key} action=${change.action} expanded=${plan.keys === 1}
+          change=${{ before: { lease: change.leaseBefore }, after: { lease: change.leaseAfter } }} content=${html`<${Values} plan=${plan} change=${change} />`}>
+          <${Name} of=${change.key} />${change.action === "delete" && change.note && html`<span class="badge warning">${change.note}</span>`}
         <//>`,
         )}
-        ${unlisted(steps)}
+        ${unlisted(plan.keys)}
       </div>`;
-  }, [steps]);
+  }, [plan]);
 
-/** @param {{skips: Skip[], label: string}} props */
+/** A plan has no values, so they are read when a row is opened. @param {{plan: Plan, change: Planned}} props */
+function Values({ plan: { undo, last }, change: { key, action, source } }) {
+  const values = useLoad(async () => {
+    const before = await api.entryAt(key, last.revision);
+    const after =
+      action === "delete" ? undefined : (undo.source.file?.entries[source] ?? (await api.entryAt(key, source)));
+    return { before: before?.value, after: after?.value };
+  }, [last]);
+  return loaded(values, (both) => html`<${Diff} ...${both} />`);
+}
+
+/** @param {{skips: List, label: string}} props */
 const Skips = ({ skips, label }) =>
   skips.length > 0 &&
   html`<h2>${label}</h2>
   <div class="card list skips" tabindex="0">
-    ${skips.slice(0, LISTED_KEYS).map(({ key, reason }) => html`<p class="row"><${Name} of=${key} /><span class="badge warning">${reason}</span></p>`)}
-    ${unlisted(skips)}
+    ${skips.first.map(({ key, note }) => html`<p class="row"><${Name} of=${key} /><span class="badge warning">${note}</span></p>`)}
+    ${unlisted(skips.length)}
   </div>`;
 
-/** @param {unknown[]} all */
-const unlisted = (all) =>
-  all.length > LISTED_KEYS && html`<p class="muted">and ${number(all.length - LISTED_KEYS)} more</p>`;
+/** @param {number} keys */
+const unlisted = (keys) => keys > LISTED_KEYS && html`<p class="muted">and ${number(keys - LISTED_KEYS)} more</p>`;

@@ -1,18 +1,17 @@
 import { useApp } from "../shared/hooks.js";
 import { html } from "../shared/preact.js";
 import { Name } from "../shared/widgets.js";
-import { nameOf, stateAt, stepsTo, withoutLaterChanges } from "./plan.js";
 import { Preview } from "./preview.js";
 
-/** @import {Check, Plan, Scope, Step} from "./plan.js" */
+/** @import {Scope, Source} from "./undo-steps.js" */
 
 /**
  * A preview whose writes can be taken back.
- * @param {Markup} title @param {Scope} scope @param {(check: Check) => Promise<Plan>} load
+ * @param {Markup} title @param {Scope} scope @param {Source} source
  */
-export const preview = (title, scope, load, undo = true) =>
-  html`<${Preview} title=${title} scope=${scope} load=${load} undo=${undo}
-    report=${(/** @type {string} */ text, /** @type {Step[]} */ wayBack) => undoable(text, scope, () => wayBack)} />`;
+export const preview = (title, scope, source) =>
+  html`<${Preview} title=${title} scope=${scope} source=${source}
+    report=${(/** @type {string} */ text, /** @type {number[]} */ revisions) => undoable(text, scope, revisions, source.keys)} />`;
 
 /**
  * Puts all keys of a scope back to a revision.
@@ -20,27 +19,21 @@ export const preview = (title, scope, load, undo = true) =>
  */
 export function UndoButton({ scope, revision, plain, children }) {
   const { open } = useApp();
-  const name = nameOf(scope);
+  const name = "key" in scope ? scope.key : scope.prefix;
   const title = html`Put ${name ? html`<${Name} of=${name} />` : "all keys"} back to revision ${revision}`;
-  /** @param {Check} check */
-  const load = async (check) => ({
-    steps: await stepsTo(scope, await stateAt(scope, revision, check), check),
-    skips: [],
-  });
-  return html`<button type="button" class=${plain ? "plain" : ""} onClick=${() => open(preview(title, scope, load))}>${children}</button>`;
+  return html`<button type="button" class=${plain ? "plain" : ""} onClick=${() => open(preview(title, scope, { revision }))}>${children}</button>`;
 }
 
 /**
- * A message that offers to take one write back, and none that came after it.
- * @param {string} text @param {Scope} scope is shown after the undo @param {(check: Check) => Step[] | Promise<Step[]>} wayBack
- * @returns {Markup}
+ * A message that offers to take the writes of some revisions back, and none that came after them.
+ * @param {string} text @param {Scope} scope is shown after the undo @param {number[]} revisions
+ * @param {string[]} [keys] those that were written, if the scope does not have all @returns {Markup}
  */
-export const undoable = (text, scope, wayBack) => html`<${Undoable} text=${text} scope=${scope} wayBack=${wayBack} />`;
+export const undoable = (text, scope, revisions, keys) =>
+  html`<${Undoable} text=${text} scope=${scope} source=${{ revisions, keys }} />`;
 
-/** @param {{text: string, scope: Scope, wayBack: Parameters<typeof undoable>[2]}} props */
-function Undoable({ text, scope, wayBack }) {
-  const { overview, open } = useApp();
-  /** @param {Check} check */
-  const load = async (check) => withoutLaterChanges(await wayBack(check), overview, check);
-  return html`<span>${text}</span><button onClick=${() => open(preview("Undo this change", scope, load))}>Undo</button>`;
+/** @param {{text: string, scope: Scope, source: Source}} props */
+function Undoable({ text, scope, source }) {
+  const { open } = useApp();
+  return html`<span>${text}</span><button onClick=${() => open(preview("Undo this change", scope, source))}>Undo</button>`;
 }

@@ -67,8 +67,6 @@ export async function overview() {
     leaderId: text(json.leader),
     revision: number(json.revision),
     compactRevision: number(json.compact_revision),
-    maxTxnOps: number(json.max_txn_ops),
-    maxRequestBytes: number(json.max_request_bytes),
     alarms: list(json.alarms).map((alarm) => text(alarm.type)),
     members: list(json.members)
       .map(({ status = {}, ...member }) => ({
@@ -275,6 +273,7 @@ const usageReport = (json) => ({
   largestKeys: list(json.largest_keys).map(tally),
   revisions: list(json.revisions).map((each) => ({
     revision: number(each.revision),
+    firstRevision: number(each.first_revision),
     timeMillis: number(each.time_millis),
     firstKey: bytes(each.first_key),
     author: author(each.author),

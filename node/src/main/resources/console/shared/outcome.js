@@ -69,7 +69,7 @@ export async function write(send, lookUp) {
     return await patiently(attempt);
   } catch (error) {
     throw lost && error instanceof Error
-      ? new UnknownOutcome(`${error.message} The change may have been made.`)
+      ? new UnknownOutcome(`${error.message} The change may have been made.`, { cause: error })
       : error;
   } finally {
     changes.dispatchEvent(new Event("change"));

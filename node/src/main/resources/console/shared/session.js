@@ -2,7 +2,6 @@
 
 const TOKEN = `kelvin token for ${location.pathname}`;
 const TIMEOUT_MILLIS = 30_000;
-const PERMISSION_DENIED = 7;
 const UNAVAILABLE = 14;
 
 /** Fires "change" after a write or a login. */
@@ -24,8 +23,6 @@ export class CallError extends Error {
     const words = text.replace(/^(etcdserver|kelvin): (mvcc: )?/, "");
     super((PLAIN_WORDS[words] ?? words).replace(/^./, (first) => first.toUpperCase()).replace(/\.?$/, "."));
     this.unanswered = code === UNAVAILABLE;
-    this.denied = code === PERMISSION_DENIED;
-    this.leaseEnded = words === "requested lease not found";
     this.needsLogin = /user name is empty|invalid auth token|revision of auth store is old/.test(text);
     const [, requests, seconds] = /^tenant \S+ (reads|writes) too fast: .*; try again in (\d+) s$/.exec(words) ?? [];
     /** "reads" or "writes" if the request was beyond that rate of its tenant. */

@@ -110,7 +110,7 @@ class ArchitectureTest {
   static final ArchRule CODE_OF_ALL_SERVERS_USES_NO_TRANSPORT =
       noClasses()
           .that()
-          .resideInAnyPackage("dev.kelvin.server", "dev.kelvin.server.[call|check|read|lock]")
+          .resideInAnyPackage("dev.kelvin.server", "dev.kelvin.server.[call|check|read|lock|undo]")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(

@@ -3,8 +3,14 @@ package dev.kelvin.process;
 import dev.kelvin.checker.process.FreePorts;
 import dev.kelvin.checker.process.Poll;
 import dev.kelvin.testing.Tools;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.cert.CertificateFactory;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -30,8 +36,26 @@ final class Browser implements AutoCloseable {
   final ChromeDriver driver;
 
   Browser() {
+    this(List.of());
+  }
+
+  /** A browser that trusts one certificate. */
+  Browser(Path certificate) throws GeneralSecurityException, IOException {
+    this(List.of("--ignore-certificate-errors-spki-list=" + keyHash(certificate)));
+  }
+
+  private static String keyHash(Path certificate) throws GeneralSecurityException, IOException {
+    try (var in = Files.newInputStream(certificate)) {
+      var key = CertificateFactory.getInstance("X.509").generateCertificate(in).getPublicKey();
+      return Base64.getEncoder()
+          .encodeToString(MessageDigest.getInstance("SHA-256").digest(key.getEncoded()));
+    }
+  }
+
+  private Browser(List<String> arguments) {
     var options =
         new ChromeOptions()
+            .addArguments(arguments)
             .setBinary(Tools.find("chromium").toFile())
             .addArguments(
                 "--headless",

@@ -37,7 +37,8 @@ final class BrowserProxy implements AutoCloseable {
 
     private boolean isWrite() {
       return exchange.getRequestURI().getPath().matches(".*/(grant|revoke|add|delete)")
-          || new String(body, StandardCharsets.UTF_8).matches(".*request_(put|delete_range).*");
+          || new String(body, StandardCharsets.UTF_8)
+              .matches(".*(request_put|request_delete_range|\"write\":true).*");
     }
 
     /** Sends the request to the member. */

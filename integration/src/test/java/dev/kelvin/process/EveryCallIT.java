@@ -89,7 +89,7 @@ class EveryCallIT {
       Auth/AuthEnable Auth/AuthDisable Auth/UserAdd Auth/UserGet Auth/UserList Auth/UserDelete
       Auth/UserChangePassword Auth/UserGrantRole Auth/UserRevokeRole Auth/RoleAdd Auth/RoleGet
       Auth/RoleList Auth/RoleDelete Auth/RoleGrantPermission Auth/RoleRevokePermission
-          Console/Top History/Events Tenants/Add Tenants/Set Tenants/Remove
+          Console/Top Undo/Step History/Events Tenants/Add Tenants/Set Tenants/Remove
       History/Versions History/Snapshot History/Hold History/Changes History/Digest Migration/Status Migration/Replay
       Standby/Status Standby/Demote Standby/Promote Standby/Fence Standby/Bind Standby/Replay Standby/Install Standby/Report""");
 

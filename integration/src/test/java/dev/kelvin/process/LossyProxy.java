@@ -1,5 +1,7 @@
 package dev.kelvin.process;
 
+import dev.kelvin.proto.undo.UndoGrpc;
+import dev.kelvin.proto.undo.UndoResponse;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.HandlerRegistry;
@@ -18,7 +20,9 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 
 /** Passes gRPC calls on to a node, and replaces some of the responses of one method by an error. */
 final class LossyProxy extends HandlerRegistry implements AutoCloseable {
@@ -42,13 +46,27 @@ final class LossyProxy extends HandlerRegistry implements AutoCloseable {
   final AtomicInteger responses = new AtomicInteger();
   private final ManagedChannel node;
   private final String method;
-  private final IntPredicate loses;
+  private final BiPredicate<Integer, byte[]> loses;
   private final Server server;
 
   /**
    * @param loses gets the number of each response of the method, from 1
    */
   LossyProxy(ManagedChannel node, String method, IntPredicate loses) throws IOException {
+    this(node, method, (number, _) -> loses.test(number));
+  }
+
+  /** Decides about the responses to the steps of an undo. */
+  static LossyProxy ofUndo(ManagedChannel node, Predicate<UndoResponse> loses) throws IOException {
+    var step = UndoGrpc.getStepMethod();
+    return new LossyProxy(
+        node,
+        "Step",
+        (_, bytes) -> loses.test(step.parseResponse(new ByteArrayInputStream(bytes))));
+  }
+
+  private LossyProxy(ManagedChannel node, String method, BiPredicate<Integer, byte[]> loses)
+      throws IOException {
     this.node = node;
     this.method = method;
     this.loses = loses;
@@ -85,7 +103,7 @@ final class LossyProxy extends HandlerRegistry implements AutoCloseable {
             lost =
                 lost
                     || (method.equals(call.getMethodDescriptor().getBareMethodName())
-                        && loses.test(responses.incrementAndGet()));
+                        && loses.test(responses.incrementAndGet(), message));
             if (lost) {
               forwarded.cancel("lost", null);
             } else {

@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -85,6 +86,26 @@ class RollingUpgrade {
         assertEquals(lease, node.kv().range(Kv.range(LEASED)).getKvs(0).getLease());
         assertFalse(node.output().contains("neither votes"), node.output());
       }
+    }
+  }
+
+  @Test
+  void besideTheLastReleaseAnUndoIsOneTransactionOrRefused() throws Exception {
+    var released = Releases.launcher(Releases.LAST);
+    try (var cluster = LocalCluster.start(released, dir)) {
+      var old = cluster.nodes.getFirst();
+      var upgraded = cluster.nodes.getLast();
+      upgraded.stop();
+      upgraded.runs(NodeProcess.KELVIN).start().awaitReady();
+      Kv.put(upgraded, "k1", "v");
+      Kv.put(upgraded, "k2", "v");
+      var undo = "undo --yes --prefix k --at 1 --endpoints " + old.clientAddress();
+      InProcessCommand.run(Map.of(), 1, undo, "needs Kelvin 0.7.0");
+      undo += "," + upgraded.clientAddress();
+      InProcessCommand.run(
+          Map.of(), 1, undo + " --max-txn-ops 1", "upgrade it first; nothing was written");
+      InProcessCommand.run(Map.of(), 0, undo, "Restored 2 keys");
+      cluster.awaitEqualHashes();
     }
   }
 

@@ -11,6 +11,8 @@ import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RequestOp;
 import dev.kelvin.proto.etcdserverpb.TxnRequest;
+import dev.kelvin.proto.undo.UndoResponse;
+import dev.kelvin.proto.undo.UndoStage;
 import dev.kelvin.testing.Finished;
 import dev.kelvin.testing.Tools;
 import java.io.IOException;
@@ -26,7 +28,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.function.IntPredicate;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -175,6 +178,38 @@ class UndoIT {
     kelvin(0, "import --yes --to-prefix moved- " + file);
     assertEquals("kept/1 1 kept/2 2", keys("kept/"));
     assertEquals("moved-1 1 moved-2 2", keys("moved-"));
+  }
+
+  @Test
+  void fewChangesInALongFileAreOneTransaction() {
+    fill("sparse/", 1000, "");
+    var file = dir.resolve("sparse.jsonl");
+    kelvin(0, "export --prefix sparse/ " + file);
+    var exported = keys("sparse/");
+    List.of("1", "500", "55x", "999").forEach(name -> Kv.put(node, "sparse/" + name, "new"));
+    long before = revision();
+    kelvin(0, "import --yes --prune " + file, "0 to create, 3 to update, 1 to delete");
+    assertEquals(before + 1, revision());
+    assertEquals(exported, keys("sparse/"));
+
+    fill("sparse/", 700, "new");
+    fill("sparse/5x", 300, "");
+    kelvin(0, "import --yes --prune " + file, "it takes 8 transactions", "Restored 1000 keys");
+    assertEquals(exported, keys("sparse/"));
+  }
+
+  @Test
+  void theNewNameOfAKeyWithATtlStaysUntilTheOldOneComesBack() {
+    kelvin(0, "lease grant 600 --id d");
+    kelvin(0, "put renamed/old precious --lease d");
+    var undo = "undo -y" + state("renamed/");
+    kelvin(0, "put renamed/new precious");
+    kelvin(0, "del renamed/old");
+    kelvin(0, "lease revoke d");
+    kelvin(0, undo, "skip renamed/new (may be the last copy", "This keeps 1 key");
+    assertEquals("renamed/new precious", keys("renamed/"));
+    kelvin(0, undo + " --detach-ended-leases", "Restored 2 keys");
+    assertEquals("renamed/old precious", keys("renamed/"));
   }
 
   @Test
@@ -361,8 +396,14 @@ class UndoIT {
     var state = state("lease/");
     kelvin(0, "del --prefix lease/");
     kelvin(0, "lease revoke b");
-    // The first two transactions check the rights: for the leases, and after the preview.
-    try (var proxy = new LossyProxy(node.connect(), "Txn", losesAfter(2, "lease revoke c"))) {
+    Predicate<UndoResponse> revokes =
+        step -> {
+          if (step.getStage() == UndoStage.PLANNED) {
+            kelvin(0, "lease revoke c");
+          }
+          return false;
+        };
+    try (var proxy = LossyProxy.ofUndo(node.connect(), revokes)) {
       kelvin(
           4,
           "undo -y --endpoints " + proxy.address() + state,
@@ -382,20 +423,23 @@ class UndoIT {
     assertEquals("lease/b v lease/c v", keys("lease/"));
   }
 
-  /** Loses one response, after another client has run a command. */
-  private static IntPredicate losesAfter(int response, String command) {
-    return number -> {
-      if (number == response) {
-        kelvin(0, command);
+  /** Loses the answer to one transaction, after something else has happened. */
+  private static Predicate<UndoResponse> losesWrite(int number, Runnable before) {
+    var writes = new AtomicInteger();
+    return step -> {
+      boolean lost = step.getRevisionsCount() > 0 && writes.incrementAndGet() == number;
+      if (lost) {
+        before.run();
       }
-      return number == response;
+      return lost;
     };
   }
 
   @Test
   void aWriteWithoutAnAnswerIsNotRepeatedOverALaterDeletion() throws IOException {
     var state = lose("lost/", 3);
-    try (var proxy = new LossyProxy(node.connect(), "Txn", losesAfter(2, "del lost/1"))) {
+    try (var proxy =
+        LossyProxy.ofUndo(node.connect(), losesWrite(1, () -> kelvin(0, "del lost/1")))) {
       kelvin(
           4, "undo -y --max-txn-ops 2 --endpoints " + proxy.address() + state, "Restored 2 keys");
     }
@@ -408,8 +452,7 @@ class UndoIT {
     var undo = "undo -y --max-txn-ops 1" + lose("stop/", 3);
     var resume = " --preview-revision " + revision();
     var channel = node.connect();
-    try (var proxy =
-        new LossyProxy(channel, "Txn", n -> n == 3 && channel.shutdown().isShutdown())) {
+    try (var proxy = LossyProxy.ofUndo(channel, losesWrite(2, channel::shutdown))) {
       kelvin(
           6, undo + " --timeout 2s --endpoints " + proxy.address(), "at least 1 of 3 keys", resume);
     }
@@ -430,21 +473,19 @@ class UndoIT {
   }
 
   @Test
-  void aLaterDeletionIsNoticedWithoutAWatch() throws IOException {
+  void aKeyThatCameAndWentSinceThePreviewStaysDeleted() {
     var undo = "undo -y --max-txn-ops 1" + lose("blind/", 2) + " --preview-revision " + revision();
     lose("blind/", 1);
-    try (var proxy = new LossyProxy(node.connect(), "Watch", _ -> true)) {
-      kelvin(4, undo + " --endpoints " + proxy.address(), "skip blind/1");
-    }
+    kelvin(4, undo, "skip blind/1");
     assertEquals("blind/2 2", keys("blind/"));
   }
 
   @Test
   void keysAreNotLookedUpOneByOne() throws IOException {
     var state = lose("calls/", 300);
-    try (var proxy = new LossyProxy(node.connect(), "Versions", _ -> false)) {
+    try (var proxy = new LossyProxy(node.connect(), "Step", _ -> false)) {
       kelvin(0, "undo -y --endpoints " + proxy.address() + state);
-      assertEquals(0, proxy.responses.get());
+      assertTrue(proxy.responses.get() < 15, proxy.responses + " steps");
     }
   }
 
@@ -499,17 +540,35 @@ class UndoIT {
   }
 
   @Test
-  void lowerLimitsAreNamed() {
+  void lowerLimitsAreKeptOrNamed() throws IOException {
     try (var old = new NodeProcess(dir, "old")) {
       old.start("--bootstrap", "--max-txn-ops=2", "--max-request-bytes=4096").awaitReady();
       var there = " --endpoints " + old.clientAddress();
       Kv.put(old, "a".repeat(3000), "1");
       Kv.put(old, "b", "2");
       Kv.put(old, "c", "3");
+      Kv.put(old, "d", "4");
       kelvin(0, "del a z" + there);
       var undo = "undo -y --all" + there;
-      kelvin(1, undo + " --at 4", "--max-txn-ops below 3; nothing was written");
-      kelvin(1, undo + " --at 4 --max-txn-ops 1", "Restored 2 keys", "higher --max-request-bytes");
+      kelvin(
+          1,
+          undo + " --at 5",
+          "aaa (too large",
+          "it takes 2 transactions",
+          "Restored 3 keys",
+          "higher --max-request-bytes");
+      kelvin(1, undo + " --at 5", "0 to create", "higher --max-request-bytes for 1 key");
+      var file =
+          Files.writeString(
+              dir.resolve("large.jsonl"),
+              """
+          {"format":"kelvin-export-1","prefix":""}
+          {"key":"e","value":"%s"}
+          {"key":"f","value":"small"}
+          {"checksum":"none"}
+          """
+                  .formatted("x".repeat(1 << 20)));
+      kelvin(1, "import -y " + file + there, "skip e (too large", "Restored 1 key");
     }
   }
 

@@ -250,6 +250,17 @@ class WhoDidItIT {
   }
 
   @Test
+  void theTransactionOfAnUndoIsLoggedWithItsKeys() {
+    long before = revision();
+    kelvin("ann", 0, "put app/log/undone/key " + VALUE);
+    kelvin("bob", 0, "undo --yes --prefix app/log/undone/ --at " + before);
+    var line = line("Undo/Step", "{\"action\":\"delete\",\"key\":\"app/log/undone/key\"}");
+    assertEquals("bob", line.get("user").getAsString());
+    assertEquals("ok", line.get("outcome").getAsString());
+    assertEquals(revision(), line.get("revision").getAsLong());
+  }
+
+  @Test
   void oddNamesAndKeysStayText() {
     long before = revision();
     var key = "app/log/odd" + ODD;

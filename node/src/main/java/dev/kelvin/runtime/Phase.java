@@ -64,7 +64,8 @@ sealed interface Phase {
                   group.watches(),
                   group.leases(),
                   group.leaseHolders(),
-                  group.measures())));
+                  group.measures(),
+                  group::roomBytesKeeping)));
     }
 
     /** Each request asks for this state. A loop costs less than {@code cluster.member(self)}. */

@@ -166,8 +166,6 @@ public final class ConsoleRequests {
             .setLeader(own.getLeader())
             .setRevision(reader.revision())
             .setCompactRevision(reader.compactRevision())
-            .setMaxTxnOps(requests.limits().maxTxnOps())
-            .setMaxRequestBytes(requests.limits().maxRequestBytes())
             .addAllAlarms(own.getAlarmsList());
     var tenant = reader.tenants().ofUser(rights.state(), rights.client().user());
     if (tenant != null) {

@@ -145,6 +145,11 @@ public final class Trace {
     RequestLog.current().add(creation);
   }
 
+  /** Begins a line of its own for a write that the member makes for this request. */
+  public Trace ofOwnWrite() {
+    return new Trace(protocol, address, call);
+  }
+
   public void done(Outcome outcome) {
     answered = true;
     sends(outcome);

@@ -137,6 +137,7 @@ class GrpcServerTest extends ServerTestBase {
             "kelvin.migration.v1.Migration",
             "kelvin.standby.v1.Standby",
             "kelvin.tenant.v1.Tenants",
+            "kelvin.undo.v1.Undo",
             "kelvin.v1.KeyValue",
             "v3electionpb.Election",
             "v3lockpb.Lock"),

@@ -115,7 +115,13 @@ public final class FakeNode implements Node {
         ? Optional.empty()
         : Optional.of(
             new LocalMember(
-                replica, reader, watches, leaseTimes, metrics.clients().holders(), metrics));
+                replica,
+                reader,
+                watches,
+                leaseTimes,
+                metrics.clients().holders(),
+                metrics,
+                _ -> Long.MAX_VALUE));
   }
 
   @Override

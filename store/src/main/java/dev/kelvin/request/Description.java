@@ -131,17 +131,12 @@ public record Description(
     return new Description(Kind.CLAIM, Right.KEYS, keys, Map.of());
   }
 
+  /** Its transactions are requests of their own. */
   private static Description undo(UndoRequest request) {
-    var prefix = request.getPrefix();
-    var reads =
-        request.getKeysCount() == 0
-            ? List.of(get(request, prefix, new KeyPrefix(prefix).end()))
-            : request.getKeysList().stream().map(key -> get(request, key, ONE)).toList();
-    var keys = new ArrayList<>(reads);
-    if (request.getWrite()) {
-      reads.forEach(read -> keys.add(new Keys(Action.PUT, read.key(), read.end(), false, request)));
-    }
-    return of(Right.KEYS, keys);
+    return request.getKeysCount() == 0
+        ? prefix(Right.KEYS, Action.GET, request, request.getPrefix())
+        : of(
+            Right.KEYS, request.getKeysList().stream().map(key -> get(request, key, ONE)).toList());
   }
 
   private static void add(MessageLite part, boolean onFailure, List<Keys> keys) {

@@ -17,12 +17,14 @@ import dev.kelvin.proto.console.FolderResponse;
 import dev.kelvin.proto.console.LeasePage;
 import dev.kelvin.proto.console.LeasePageRequest;
 import dev.kelvin.proto.console.LeaseSummary;
+import dev.kelvin.proto.console.RevisionSummary;
 import dev.kelvin.proto.console.Tally;
 import dev.kelvin.proto.console.UsageCursor;
 import dev.kelvin.proto.console.UsageReport;
 import dev.kelvin.proto.console.UsageRequest;
 import dev.kelvin.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kelvin.proto.etcdserverpb.PutRequest;
+import dev.kelvin.proto.etcdserverpb.TxnRequest;
 import dev.kelvin.store.model.Catalog;
 import dev.kelvin.store.model.Member;
 import dev.kelvin.store.model.MemberChange;
@@ -239,6 +241,23 @@ class CatalogTest {
     assertEquals(tally("/r/199", 0, 205, 0, 0), report.getLargestKeys(0));
     assertEquals(15_000, report.getRevisions(0).getDeletions());
     assertEquals(feed.store.revision() - 19, report.getRevisionsList().getLast().getRevision());
+  }
+
+  @Test
+  void theTransactionsOfASeriesShareASummaryBeforeEarlierChangesAreLeftOut() {
+    feed.run(Feed.put("/s/z", "before"));
+    long before = feed.store.revision();
+    for (int i = 100; i < 200; i++) {
+      var txn = TxnRequest.newBuilder();
+      txn.addSuccessBuilder().setRequestPut(Feed.put("/s/" + i + "a", ""));
+      txn.addSuccessBuilder().setRequestPut(Feed.put("/s/" + i + "b", ""));
+      feed.run(txn.build());
+    }
+    var listed = steps(feed, "/s/", KeyRanges.ALL).getLast().getRevisionsList();
+    assertEquals(20, listed.size());
+    assertEquals(before, listed.get(19).getRevision());
+    assertEquals(before + 1, listed.get(18).getFirstRevision());
+    assertEquals(201, listed.stream().mapToLong(RevisionSummary::getPuts).sum());
   }
 
   private List<String> groups() {

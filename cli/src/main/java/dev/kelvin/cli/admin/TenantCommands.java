@@ -8,7 +8,6 @@ import dev.kelvin.cli.session.Action;
 import dev.kelvin.cli.session.Exit;
 import dev.kelvin.cli.session.Session;
 import dev.kelvin.client.Method;
-import dev.kelvin.client.ServerException;
 import dev.kelvin.commandline.Command;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
@@ -94,21 +93,6 @@ public final class TenantCommands {
               "Removes a tenant. Its keys and users stay, without limits."));
 
   private TenantCommands() {}
-
-  /** Returns the tenants that the user may see. etcd has none. */
-  public static List<TenantUsage> visible(Session session) {
-    try {
-      return session
-          .throttling()
-          .call(LIST, TenantListRequest.getDefaultInstance())
-          .getTenantsList();
-    } catch (ServerException e) {
-      if (e.code() == ServerException.UNIMPLEMENTED) {
-        return List.of();
-      }
-      throw e;
-    }
-  }
 
   private static int add(Given given, Session session) throws IOException {
     var prefix = ByteString.copyFrom(given.bytes("--prefix"));

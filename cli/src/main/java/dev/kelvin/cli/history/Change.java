@@ -66,11 +66,6 @@ record Change(KeyValue before, KeyValue after) {
     return after.equals(ABSENT);
   }
 
-  /** Whether it adds a key, or bytes. */
-  boolean grows() {
-    return creates() || after.getValue().size() > before.getValue().size();
-  }
-
   /** Whether both states are the same, apart from revisions and versions. */
   boolean isEmpty() {
     return creates() == deletes()

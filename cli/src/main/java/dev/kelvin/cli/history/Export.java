@@ -52,7 +52,7 @@ public final class Export {
     session.println(
         session.json()
             ? new Json().always("keys", keys).always("revision", export.revision).toString()
-            : "Exported %s of revision %d.".formatted(RestorePreview.keys(keys), export.revision));
+            : "Exported %s of revision %d.".formatted(UndoReport.keys(keys), export.revision));
     return Exit.OK;
   }
 

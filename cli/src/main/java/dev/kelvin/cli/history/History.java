@@ -131,16 +131,9 @@ public final class History {
 
   public static int undo(Given given, Session session) throws IOException {
     var prefix = PrefixRestore.writtenPrefix(given);
-    var restore = new PrefixRestore(given, session, prefix, true, KeyOrigin.HISTORY);
+    var restore = new PrefixRestore(given, session, prefix);
     var user = Authors.wanted(given);
-    var range = prefix.prefixRange();
-    long revision = Revisions.at(moment(given, "--at"), session, range);
-    if (user.isEmpty()) {
-      return restore.run(RevisionCursor.source(session, revision), revision);
-    }
-    var undo = new AuthorUndo(session, user, revision, restore.previewRevision());
-    undo.report(range, restore.maxListed());
-    return restore.run(undo, revision);
+    return restore.undo(Revisions.at(moment(given, "--at"), session, prefix.prefixRange()), user);
   }
 
   static Moment moment(Given given, String option) {

@@ -47,11 +47,9 @@ public final class Import {
               ? KeyArgument.of(given.text(TO_PREFIX.name()), given).bytes()
               : filePrefix;
       // All keys of the file are in the range.
-      KeySource source = (_, _) -> moved(keys.read(), filePrefix, prefix);
-      var origin = prefix.equals(filePrefix) ? KeyOrigin.FILE : KeyOrigin.OTHER_PREFIX;
-      return new PrefixRestore(
-              given, session, new KeyArgument(prefix, false), given.flag(PRUNE.name()), origin)
-          .run(source, 0);
+      KeySource source = (_, _) -> keys.read()::next;
+      return new PrefixRestore(given, session, new KeyArgument(prefix, false))
+          .importFile(source, filePrefix, given.flag(PRUNE.name()));
     }
   }
 
@@ -70,20 +68,5 @@ public final class Import {
       reason = FileErrors.reason(file, e);
     }
     throw new UsageException("nothing was imported from " + file + ": " + reason);
-  }
-
-  private static KeySource.Cursor moved(SortedKeys.Pass keys, ByteString from, ByteString to) {
-    return () -> {
-      var kv = keys.next();
-      if (kv == null) {
-        return null;
-      }
-      var key = to.concat(kv.getKey().substring(from.size()));
-      if (key.isEmpty()) {
-        throw new UsageException(
-            "--to-prefix: must not be empty, because a key of the file is only its prefix");
-      }
-      return kv.toBuilder().setKey(key).build();
-    };
   }
 }

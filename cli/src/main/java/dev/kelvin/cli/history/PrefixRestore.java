@@ -1,6 +1,6 @@
 package dev.kelvin.cli.history;
 
-import dev.kelvin.cli.keys.Keys;
+import com.google.protobuf.ByteString;
 import dev.kelvin.cli.session.Exit;
 import dev.kelvin.cli.session.FailedException;
 import dev.kelvin.cli.session.Session;
@@ -11,15 +11,17 @@ import dev.kelvin.client.ServerException;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
+import dev.kelvin.proto.undo.UndoPlan;
+import dev.kelvin.proto.undo.UndoRequest;
+import dev.kelvin.proto.undo.UndoResult;
+import dev.kelvin.proto.undo.UndoStage;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Makes the keys with a prefix equal to those of a source, by new writes. It compares the source
- * with one revision of the cluster twice: for the preview, and to write. So it keeps no list of
- * keys.
+ * Has the cluster make the keys with a prefix equal to an earlier state or to a file. The members
+ * have the rules. This class shows their plan, asks, and shows the progress and the result.
  */
 @NullMarked
 public final class PrefixRestore {
@@ -56,18 +58,10 @@ public final class PrefixRestore {
 
   private final Session session;
   private final KeyArgument prefix;
-  private final Keys.Range range;
-  private final boolean prunes;
   private final boolean confirmed;
   private final boolean dryRun;
-  private final int maxOperations;
-  private final EndedLeases leases;
-
-  /** The revision of an earlier preview; 0 if there was none. */
-  private final long earlierRevision;
-
-  /** 0 until the cluster was asked. */
-  private long previewRevision;
+  private final UndoRequest.Builder request = UndoRequest.newBuilder();
+  private final UndoReport report;
 
   /**
    * Reads the options of a restore from a backup. It does not ask the cluster yet.
@@ -75,18 +69,12 @@ public final class PrefixRestore {
    * @throws UsageException if they are wrong
    */
   public PrefixRestore(Given given, Session session) {
-    this(given, session, writtenPrefix(given), true, KeyOrigin.FILE);
+    this(given, session, writtenPrefix(given));
   }
 
-  /**
-   * @param prunes whether the keys that the source lacks are deleted
-   */
-  PrefixRestore(
-      Given given, Session session, KeyArgument prefix, boolean prunes, KeyOrigin origin) {
+  PrefixRestore(Given given, Session session, KeyArgument prefix) {
     this.session = session;
     this.prefix = prefix;
-    this.prunes = prunes;
-    range = prefix.prefixRange();
     confirmed = given.flag(YES.name());
     dryRun = given.flag(DRY_RUN.name());
     for (var option : List.of(PREVIEW_REVISION.name(), MAX_TXN_OPS.name())) {
@@ -94,9 +82,12 @@ public final class PrefixRestore {
         throw new UsageException(option + ": must be at least 1");
       }
     }
-    maxOperations = given.integer(MAX_TXN_OPS.name());
-    earlierRevision = given.number(PREVIEW_REVISION.name());
-    leases = new EndedLeases(session, prefix.bytes(), origin, given.flag(DETACH.name()));
+    request
+        .setPrefix(prefix.bytes())
+        .setMaxTxnOps(given.integer(MAX_TXN_OPS.name()))
+        .setPreviewRevision(given.number(PREVIEW_REVISION.name()))
+        .setDetachLeases(given.flag(DETACH.name()));
+    report = new UndoReport(session, dryRun || session.json() ? Long.MAX_VALUE : LISTED_KEYS);
   }
 
   static KeyArgument prefix(Given given) {
@@ -119,83 +110,91 @@ public final class PrefixRestore {
     return prefix;
   }
 
+  /** Restores the keys of a backup, which has them as of a revision. Returns the exit code. */
+  public int run(KeySource backup, long sourceRevision) throws IOException {
+    request.setSourceRevision(sourceRevision);
+    return importFile(backup, prefix.bytes(), true);
+  }
+
   /**
-   * Shows the preview, asks, and writes.
-   *
-   * @param sourceRevision the revision of the source, for the output; 0 for a file
-   * @return the exit code
+   * @param prunes whether the keys that the file lacks are deleted
    */
-  public int run(KeySource source, long sourceRevision) throws IOException {
-    long revision = previewRevision();
-    var previewed = RevisionCursor.source(session, revision);
-    var preview = new RestorePreview(session, leases, maxOperations, maxListed());
-    Change.between(previewed, source, range, wanted(preview));
-    if (preview.writes() == 0) {
-      prefix.checkNoDifference(previewed, source, session);
+  int importFile(KeySource file, ByteString filePrefix, boolean prunes) throws IOException {
+    request.getFileBuilder().setPrefix(filePrefix).setPrune(prunes);
+    try (var entries = new FileEntries(file, filePrefix)) {
+      return run(new UndoSteps(session, request, entries), file);
     }
-    preview.printSummary(revision, sourceRevision);
+  }
+
+  /**
+   * @param author whose changes go back; empty for all
+   */
+  int undo(long sourceRevision, String author) throws IOException {
+    request.setSourceRevision(sourceRevision).setAuthor(author);
+    return run(
+        new UndoSteps(session, request, null), RevisionCursor.source(session, sourceRevision));
+  }
+
+  private int run(UndoSteps steps, KeySource source) throws IOException {
+    if (request.getPreviewRevision() != 0) {
+      // This names the revision of the cluster if that one is in the future.
+      Revisions.at(
+          new Moment.Revision(request.getPreviewRevision()), session, prefix.prefixRange());
+    }
+    var plan = plan(steps);
+    long writes = UndoReport.writes(plan);
+    if (writes == 0) {
+      prefix.checkNoDifference(RevisionCursor.source(session, plan.getRevision()), source, session);
+    }
+    report.printPlan(plan, request.getSourceRevision());
     session.out().flush();
-    var howToWrite = "--yes --preview-revision " + revision;
-    if (preview.writes() == 0) {
-      return Exit.OK;
+    if (!plan.getObstacle().isEmpty()) {
+      throw new FailedException(Exit.FAILURE, plan.getObstacle() + "; nothing was written");
     }
-    // One transaction is refused as a whole.
-    var rooms = preview.isAtomic() ? List.<TenantRoom>of() : TenantRoom.within(range, session);
-    // After an earlier preview, the usage can have some of the changes already.
-    if (!rooms.isEmpty() && earlierRevision == 0) {
-      Change.between(
-          previewed,
-          source,
-          range,
-          wanted(
-              change ->
-                  leases
-                      .writable(change)
-                      .ifPresent(writable -> rooms.forEach(room -> room.add(writable)))));
-      rooms.forEach(TenantRoom::check);
-    }
+    var howToWrite = "--yes --preview-revision " + plan.getRevision();
     if (dryRun) {
-      if (!session.json()) {
+      if (writes > 0 && !session.json()) {
         session.println("To write this, replace --dry-run with " + howToWrite);
       }
       return Exit.OK;
     }
-    checkPermission();
-    confirm(preview, howToWrite);
-    try (var deletions = new LaterDeletions(session, range, revision)) {
-      var writer =
-          new RestoreWriter(
-              session, leases, deletions, maxOperations, preview, revision, sourceRevision != 0);
-      write(previewed, source, writer, !rooms.isEmpty());
-      writer.report();
+    if (writes == 0) {
+      return exitCode(UndoResult.newBuilder().setTooLarge(plan.getTooLarge()).build());
     }
-    return Exit.OK;
-  }
-
-  /** Returns the revision of the cluster with which the source is compared. */
-  long previewRevision() {
-    if (previewRevision == 0) {
-      previewRevision =
-          earlierRevision == 0
-              ? Revisions.current(session, range)
-              : Revisions.at(new Moment.Revision(earlierRevision), session, range);
+    if (!plan.getWritable()) {
+      throw new FailedException(
+          Exit.FAILURE,
+          "permission denied: the user needs readwrite for the whole prefix; nothing was written");
     }
-    return previewRevision;
+    confirm(writes, howToWrite);
+    write(steps, writes);
+    report.printResult(plan, steps.last().getResult());
+    return exitCode(steps.last().getResult());
   }
 
-  long maxListed() {
-    return dryRun || session.json() ? Long.MAX_VALUE : LISTED_KEYS;
+  private UndoPlan plan(UndoSteps steps) throws IOException {
+    if (!request.getAuthor().isEmpty()) {
+      listStage(steps, UndoStage.SURVEYING);
+      report.printAuthor(steps.last().getPlan(), request.getAuthor(), request.getSourceRevision());
+    }
+    listStage(steps, UndoStage.PLANNING);
+    return steps.last().getPlan();
   }
 
-  private Change.Sink wanted(Change.Sink sink) {
-    return change -> {
-      if (prunes || !change.deletes()) {
-        sink.accept(change);
+  private void listStage(UndoSteps steps, UndoStage stage) throws IOException {
+    while (steps.last().getStageValue() <= stage.getNumber()) {
+      try {
+        report.list(steps.next(false).getChangesList());
+      } catch (ServerException e) {
+        if (e.code() == ServerException.INVALID_ARGUMENT) {
+          throw new UsageException(reason(e));
+        }
+        throw e;
       }
-    };
+    }
   }
 
-  private void confirm(RestorePreview preview, String howToWrite) throws IOException {
+  private void confirm(long writes, String howToWrite) throws IOException {
     if (confirmed) {
       return;
     }
@@ -203,50 +202,68 @@ public final class PrefixRestore {
       throw new UsageException(
           "nothing was written, because there is no terminal to ask; add " + howToWrite);
     }
-    if (!Terminal.confirms("Change " + RestorePreview.keys(preview.writes()) + "?")) {
+    if (!Terminal.confirms("Change " + UndoReport.keys(writes) + "?")) {
       throw new FailedException(Exit.FAILURE, "not confirmed; nothing was written");
     }
   }
 
-  /** Refuses a user who would get only part of the way. */
-  private void checkPermission() {
-    if (!new WriteRights(session).mayWrite(range)) {
-      throw new FailedException(
-          Exit.FAILURE,
-          "permission denied: the user needs readwrite for the whole prefix; nothing was written");
-    }
-  }
-
-  /**
-   * @param shrinksFirst whether the changes that add data wait for all others, as a full tenant
-   *     needs it
-   */
-  private void write(
-      KeySource previewed, KeySource source, RestoreWriter writer, boolean shrinksFirst) {
-    List<Predicate<Change>> passes =
-        shrinksFirst ? List.of(change -> !change.grows(), Change::grows) : List.of(_ -> true);
+  private void write(UndoSteps steps, long writes) {
     try {
-      for (var pass : passes) {
-        Change.between(
-            previewed,
-            source,
-            range,
-            wanted(
-                change -> {
-                  if (pass.test(change)) {
-                    writer.accept(change);
-                  }
-                }));
-        writer.flush();
+      while (steps.last().getStage() != UndoStage.DONE) {
+        var step = steps.next(true);
+        for (var skipped : step.getChangesList()) {
+          session.progress("");
+          report.print(skipped);
+          session.out().flush();
+        }
+        session.progress(step.getResult().getRestored() + " of " + UndoReport.keys(writes));
       }
-    } catch (FailedException e) {
-      throw writer.stopped(e.exit(), String.valueOf(e.getMessage()));
-    } catch (NoEndpointException e) {
-      throw writer.stopped(Exit.NO_ENDPOINT, String.valueOf(e.getMessage()));
-    } catch (ServerException | IOException e) {
-      throw writer.stopped(Exit.FAILURE, String.valueOf(e.getMessage()));
+    } catch (FailedException | NoEndpointException | ServerException | IOException e) {
+      // A pin that is not released expires.
+      if (steps.last().getStage() != UndoStage.RELEASING) {
+        throw stopped(steps, writes, e);
+      }
     } finally {
       session.progress("");
     }
+  }
+
+  private static String reason(Exception failure) {
+    return String.valueOf(failure.getMessage()).replaceFirst("^kelvin: ", "");
+  }
+
+  /** Adds to a failure how far the writes got. */
+  private static FailedException stopped(UndoSteps steps, long writes, Exception failure) {
+    long restored = steps.last().getResult().getRestored();
+    if (restored == 0 && !steps.isInDoubt()) {
+      return new FailedException(
+          failure instanceof NoEndpointException ? Exit.NO_ENDPOINT : Exit.FAILURE,
+          reason(failure) + "; nothing was written");
+    }
+    return new FailedException(
+        steps.isInDoubt() ? Exit.UNKNOWN_OUTCOME : Exit.FAILURE,
+        "%s; stopped after %s%d of %s; to go on, repeat the command with --preview-revision %d, or without it if that revision is compacted"
+            .formatted(
+                reason(failure),
+                steps.isInDoubt() ? "at least " : "",
+                restored,
+                UndoReport.keys(writes),
+                steps.last().getPlan().getRevision()));
+  }
+
+  private static int exitCode(UndoResult result) {
+    if (result.getTooLarge() > 0) {
+      throw new FailedException(
+          Exit.FAILURE,
+          "the nodes need a higher --max-request-bytes for "
+              + UndoReport.keys(result.getTooLarge()));
+    }
+    if (result.getConflicts() > 0) {
+      throw new FailedException(
+          Exit.COMPARE_FAILED,
+          UndoReport.keys(result.getConflicts())
+              + " changed since the preview; a new preview shows what still differs");
+    }
+    return Exit.OK;
   }
 }

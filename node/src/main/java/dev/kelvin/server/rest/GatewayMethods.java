@@ -11,6 +11,7 @@ import dev.kelvin.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kelvin.proto.etcdserverpb.WatchGrpc;
 import dev.kelvin.proto.history.HistoryGrpc;
 import dev.kelvin.proto.tenant.TenantsGrpc;
+import dev.kelvin.proto.undo.UndoGrpc;
 import dev.kelvin.proto.v3electionpb.ElectionGrpc;
 import dev.kelvin.proto.v3lockpb.LockGrpc;
 import io.grpc.MethodDescriptor;
@@ -78,6 +79,7 @@ public final class GatewayMethods {
           // Kelvin's own, for the console.
           entry("history/versions", HistoryGrpc.getVersionsMethod()),
           entry("history/revision", HistoryGrpc.getRevisionAtMethod()),
+          entry("undo/step", UndoGrpc.getStepMethod()),
           entry("console/top", ConsoleGrpc.getTopMethod()),
           entry("console/overview", ConsoleGrpc.getOverviewMethod()),
           entry("console/decode", ConsoleGrpc.getDecodeMethod()),

@@ -68,6 +68,6 @@ record UsageDescent(DatabaseSource source, KeyRanges readable) {
 
   private UsageReport ranked(UsageReport.Builder report) {
     var folder = new Folder(report.getPrefix(), readable);
-    return new UsageSums(folder, report.build(), Tally.getDefaultInstance()).report();
+    return new UsageSums(source, folder, report.build(), Tally.getDefaultInstance()).report();
   }
 }

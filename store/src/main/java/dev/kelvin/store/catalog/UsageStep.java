@@ -35,7 +35,7 @@ final class UsageStep {
     this.source = source;
     this.cursor = cursor;
     folder = new Folder(before.getPrefix(), readable);
-    sums = new UsageSums(folder, before, cursor.getChild());
+    sums = new UsageSums(source, folder, before, cursor.getChild());
   }
 
   /**
@@ -88,7 +88,7 @@ final class UsageStep {
         return paused;
       }
     }
-    return sums.finish(source);
+    return sums.finish();
   }
 
   /** Returns null at the end of the span. */

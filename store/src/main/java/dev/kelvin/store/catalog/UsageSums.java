@@ -1,16 +1,12 @@
 package dev.kelvin.store.catalog;
 
 import com.google.protobuf.ByteString;
-import dev.kelvin.proto.console.RevisionSummary;
 import dev.kelvin.proto.console.Tally;
 import dev.kelvin.proto.console.UsageCursor;
 import dev.kelvin.proto.console.UsageReport;
 import dev.kelvin.store.model.Version;
-import dev.kelvin.store.scan.AuthorRows;
 import dev.kelvin.store.scan.DatabaseSource;
-import dev.kelvin.store.scan.JournalRows;
 import java.util.List;
-import java.util.TreeMap;
 
 /**
  * Adds keys and their versions to a report. The keys come in their order. Its memory does not
@@ -19,7 +15,6 @@ import java.util.TreeMap;
 final class UsageSums {
   static final int CHILDREN = 30;
   private static final int LARGEST_KEYS = 20;
-  private static final int REVISIONS = 20;
 
   private final Folder folder;
   private final UsageReport before;
@@ -31,7 +26,7 @@ final class UsageSums {
           new Ranking(CHILDREN, Tally::getVersions),
           new Ranking(CHILDREN, Tally::getRecentWrites));
   private final Ranking largestKeys = new Ranking(LARGEST_KEYS, Tally::getBytes);
-  private final TreeMap<Long, RevisionSummary.Builder> revisions = new TreeMap<>();
+  private final LatestRevisions revisions;
 
   /** The current key, cut. */
   private ByteString name = ByteString.EMPTY;
@@ -39,16 +34,14 @@ final class UsageSums {
   /**
    * @param child the last one of the step before, which can have more keys
    */
-  UsageSums(Folder folder, UsageReport before, Tally child) {
+  UsageSums(DatabaseSource source, Folder folder, UsageReport before, Tally child) {
     this.folder = folder;
     this.before = before;
     this.child = child.toBuilder();
     total = before.getTotal().toBuilder();
     before.getChildrenList().forEach(this::rank);
     before.getLargestKeysList().forEach(largestKeys::offer);
-    before.getRevisionsList().stream()
-        .limit(REVISIONS)
-        .forEach(each -> revisions.put(each.getRevision(), each.toBuilder()));
+    revisions = new LatestRevisions(source, before);
   }
 
   private void rank(Tally tally) {
@@ -77,20 +70,7 @@ final class UsageSums {
     for (var sum : List.of(total, child)) {
       sum.setVersions(sum.getVersions() + 1).setRecentWrites(sum.getRecentWrites() + recent);
     }
-    if (revisions.size() == REVISIONS && version.mod() < revisions.firstKey()) {
-      return;
-    }
-    var summary =
-        revisions.computeIfAbsent(
-            version.mod(), mod -> RevisionSummary.newBuilder().setRevision(mod).setFirstKey(name));
-    if (version.deleted()) {
-      summary.setDeletions(summary.getDeletions() + 1);
-    } else {
-      summary.setPuts(summary.getPuts() + 1);
-    }
-    if (revisions.size() > REVISIONS) {
-      revisions.pollFirstEntry();
-    }
+    revisions.add(name, version);
   }
 
   /** Ends a step before a version. */
@@ -105,17 +85,9 @@ final class UsageSums {
     return report.toBuilder().setNext(next).build();
   }
 
-  UsageReport finish(DatabaseSource source) {
+  UsageReport finish() {
     rank(child.build());
-    // Of compacted revisions, only some versions are left.
-    revisions.headMap(source.compact(), true).clear();
-    var times = new JournalRows(source);
-    var authors = new AuthorRows(source);
-    revisions.forEach(
-        (revision, summary) -> {
-          summary.setTimeMillis(times.timeMillis(revision));
-          authors.of(revision).ifPresent(summary::setAuthor);
-        });
+    revisions.finish();
     return report();
   }
 
@@ -129,7 +101,7 @@ final class UsageSums {
         .sorted(order)
         .forEach(report::addChildren);
     largestKeys.tallies().sorted(order).forEach(report::addLargestKeys);
-    revisions.reversed().values().forEach(report::addRevisions);
+    revisions.addTo(report);
     return report.build();
   }
 }
