@@ -498,7 +498,8 @@ class ConsoleIT {
         "the busy user",
         Duration.ofSeconds(30),
         () -> {
-          IntStream.range(0, 100).forEach(_ -> other.range(Kv.range("any")));
+          var busy = other.withDeadlineAfter(Duration.ofSeconds(10));
+          IntStream.range(0, 100).forEach(_ -> busy.range(Kv.range("any")));
           return browser
               .texts("tbody tr:first-child .name")
               .equals(List.of(MARKUP, MARKUP, "127.0.0.1"));
