@@ -78,10 +78,11 @@ record Options(Given given, Map<String, String> environment) {
     if (url.startsWith("file:///")) {
       refuse(BackupCommands.S3.stream().map(Option::name), "a target s3://BUCKET/PREFIX");
     }
-    return target(url);
+    return target(url, "");
   }
 
-  Target target(String url) throws IOException {
+  /** Uses the endpoint of the options if the given one is empty. */
+  Target target(String url, String otherEndpoint) throws IOException {
     if (url.startsWith("file:///")) {
       return new DirectoryTarget(Path.of(url.substring("file://".length())));
     }
@@ -92,7 +93,10 @@ record Options(Given given, Map<String, String> environment) {
           "TARGET must be s3://BUCKET/PREFIX, or file:///DIRECTORY with three slashes");
     }
     var endpoint =
-        text("--s3-endpoint", "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL").map(Options::endpoint);
+        Optional.of(otherEndpoint)
+            .filter(text -> !text.isEmpty())
+            .or(() -> text("--s3-endpoint", "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"))
+            .map(Options::endpoint);
     var settings =
         new S3Settings(
             endpoint,

@@ -124,11 +124,11 @@ final class RestoreCommand {
               .map(Timeline::numberOf)
               .toList();
       var provenance = Provenance.newBuilder().addAllClusterIds(others).setHighestRevision(highest);
-      var primary = records.flatMap(Succession::current).filter(_ -> !copy);
+      var original = store.replay().reader().journal().getStandby();
+      var primary = records.flatMap(read -> read.primaryOfRestore(original)).filter(_ -> !copy);
       if (primary.isPresent()) {
         var reached = store.replay().reached();
         boolean chosen = at.isPresent() || context.given().has("--timeline");
-        var original = store.replay().reader().journal().getStandby();
         var role =
             Succession.roleOfRestore(
                 primary.get(), original, Timeline.numberOf(timeline.id()), reached, chosen);

@@ -1,10 +1,12 @@
 package dev.kelvin.backup.command;
 
+import com.google.common.base.Strings;
 import dev.kelvin.backup.BackupException;
 import dev.kelvin.backup.Reason;
 import dev.kelvin.backup.primary.RecordWatch;
 import dev.kelvin.backup.primary.Site;
 import dev.kelvin.backup.primary.Standing;
+import dev.kelvin.backup.primary.Succession;
 import dev.kelvin.backup.primary.Takeover;
 import dev.kelvin.backup.repository.Point;
 import dev.kelvin.backup.repository.Repository;
@@ -22,6 +24,7 @@ import dev.kelvin.client.Client;
 import dev.kelvin.commandline.Given;
 import dev.kelvin.commandline.UsageException;
 import dev.kelvin.proto.standby.Failover;
+import dev.kelvin.proto.standby.PrimaryRecord;
 import dev.kelvin.proto.standby.Promotion;
 import java.io.IOException;
 import java.time.Duration;
@@ -58,6 +61,7 @@ final class StandbyActions {
       @Nullable Long comparedRevision,
       @Nullable Point failover,
       @Nullable String home,
+      @Nullable String homeEndpoint,
       @Nullable String reason,
       @Nullable String message) {}
 
@@ -81,6 +85,7 @@ final class StandbyActions {
         summary.comparedRevision() == null ? null : "revision " + summary.comparedRevision());
     lines.put("failover at", summary.failover());
     lines.put("home", summary.home());
+    lines.put("home endpoint", summary.homeEndpoint());
     lines.put(
         "problem", summary.reason() == null ? null : summary.reason() + ": " + summary.message());
     lines.put("next step", advice(cluster));
@@ -127,6 +132,7 @@ final class StandbyActions {
         progress.getMatchedRevision() == 0 ? null : progress.getMatchedRevision(),
         state.getFailover().getRevision() == 0 ? null : pointOf(state.getFailover()),
         cluster.hasHome() ? home(cluster) : null,
+        Strings.emptyToNull(state.getRecord().getEndpoint()),
         troubled ? progress.getReason() : null,
         troubled ? progress.getMessage() : null);
   }
@@ -270,7 +276,7 @@ final class StandbyActions {
     var site = Site.of(context.session().client());
     var cluster = site.standing();
     if (cluster.isPrimary() && cluster.hasHome()) {
-      confirmAtHome(context, site, home(cluster));
+      confirmAtHome(context, site, cluster.state().getRecord());
     }
     var place = context.repository().place();
     if (!new Takeover(RecordWatch.of(context.repository()), site).move()) {
@@ -287,8 +293,9 @@ final class StandbyActions {
   }
 
   /** A primary that has been replaced would otherwise leave the record that says so. */
-  private static void confirmAtHome(Context context, Site site, String home) throws IOException {
-    try (var target = context.options().target(home)) {
+  private static void confirmAtHome(Context context, Site site, PrimaryRecord record)
+      throws IOException {
+    try (var target = context.options().target(record.getHome().getPlace(), record.getEndpoint())) {
       var repository = context.repository();
       var timed =
           new Repository(
@@ -298,7 +305,7 @@ final class StandbyActions {
         throw new BackupException(
             Reason.NOT_HOME,
             "the home %s cannot confirm that this cluster is still the primary (%s); if no standby has taken over, add --force"
-                .formatted(home, doubt.get().message()));
+                .formatted(Succession.describeHome(record), doubt.get().message()));
       }
     }
   }

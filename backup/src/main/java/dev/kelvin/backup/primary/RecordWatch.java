@@ -57,7 +57,7 @@ public record RecordWatch(Records records, Ends ends) {
 
   /** Returns empty if something has changed meanwhile. */
   private Optional<Verdict> look(Site site, Standing cluster) throws IOException {
-    var read = records.read();
+    var read = records.read(cluster);
     if (isUnrecorded(cluster, read) && !hasYielded(cluster, read)) {
       record(cluster, read);
       return Optional.empty();
@@ -193,7 +193,8 @@ public record RecordWatch(Records records, Ends ends) {
   private static boolean hasYielded(Standing cluster, Succession read) {
     return !cluster.state().getRecovered()
         && !read.all().isEmpty()
-        && read.last().getNumber() > cluster.state().getRecord().getNumber()
+        && read.last().getNumber() >= cluster.state().getRecord().getNumber()
+        && !read.endsWith(cluster.state().getRecord())
         && read.last().getTimeMillis() > cluster.state().getFailover().getTimeMillis();
   }
 

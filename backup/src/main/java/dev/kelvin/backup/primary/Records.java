@@ -11,19 +11,34 @@ import dev.kelvin.proto.standby.PrimaryRecord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Reads and extends the series of records in a destination. It asks for each by its name, because a
- * listing can lag. Thread-safe.
+ * Reads and extends the series of records in a destination. It asks for the next one by its name,
+ * because a listing can lag. It also lists them now and then, because a lifecycle rule can leave
+ * gaps. Thread-safe.
  */
 @NullMarked
 public final class Records {
   private static final String FOLDER = "primary/";
+  private static final Pattern NAME = Pattern.compile(FOLDER + "([0-9]{1,18})\\.json");
+
+  /** A bucket bills a listing as it does a dozen downloads. */
+  private static final int READS_PER_LISTING = 12;
 
   private final Texts texts;
-  private volatile List<PrimaryRecord> known = List.of();
+  private final AtomicLong reads = new AtomicLong();
+
+  /** For other endpoints that have answered, whether they lead to this store. */
+  private final Map<String, Boolean> aliases = new ConcurrentHashMap<>();
+
+  private volatile Succession known = new Succession("", "", List.of(), false);
   private volatile long withoutNoteId;
 
   public Records(Texts texts) {
@@ -34,21 +49,86 @@ public final class Records {
     return texts.place();
   }
 
+  /** As {@link #read(Standing)}, without a cluster. */
+  public Succession read() throws IOException {
+    return readFrom(0);
+  }
+
   /**
-   * While nothing changes, this takes two requests, and one if there is no record.
+   * Returns the records. A primary first writes its own again, if the home has lost it. No other
+   * cluster can know that its record is the last. While nothing changes, this mostly takes two
+   * requests, and one if there is no record.
    *
    * @throws BackupException if a record is damaged
    */
-  public Succession read() throws IOException {
-    var all = new ArrayList<>(known);
-    if (!all.isEmpty() && !read(all.size() - 1).equals(Optional.of(all.getLast()))) {
+  public Succession read(Standing cluster) throws IOException {
+    var own = cluster.state().getRecord();
+    var read = readFrom(own.getNumber());
+    // Until an agent has looked, a primary knows only the record that its switchover has ended.
+    boolean ended =
+        own.getTimelineId() == cluster.timelineId() && own.getEpoch() < cluster.state().getEpoch();
+    return cluster.isPrimary() && cluster.hasHome() && !ended && read.hasLost(own) && isHomeOf(own)
+        ? write(own)
+        : read;
+  }
+
+  /** Asks for the given number too, which a listing may not show yet. */
+  private Succession readFrom(long number) throws IOException {
+    var before = known;
+    var all = new ArrayList<>(before.all());
+    boolean lists = reads.getAndIncrement() % READS_PER_LISTING == 0;
+    if (!all.isEmpty() && !read(all.getLast().getNumber()).equals(Optional.of(all.getLast()))) {
       all.clear();
+      lists = true;
     }
-    for (var next = read(all.size()); next.isPresent(); next = read(all.size())) {
-      all.add(next.get());
+    var starts = new TreeSet<>(List.of(Succession.numberAfter(all), number));
+    if (lists) {
+      starts.add(number + 1);
+      for (var name : texts.listTexts(FOLDER)) {
+        var match = NAME.matcher(name);
+        if (match.matches()) {
+          starts.add(Long.parseLong(match.group(1)));
+        }
+      }
     }
-    known = List.copyOf(all);
-    return new Succession(texts.place(), List.copyOf(all));
+    for (long start : starts) {
+      var next =
+          start < Succession.numberAfter(all) ? Optional.<PrimaryRecord>empty() : read(start);
+      for (; next.isPresent(); next = read(Succession.numberAfter(all))) {
+        all.add(next.get());
+      }
+    }
+    boolean replica = (lists || !all.equals(before.all())) ? isReplica(all) : before.replica();
+    var now = new Succession(texts.place(), texts.endpoint(), List.copyOf(all), replica);
+    known = now;
+    return now;
+  }
+
+  /** Two sites can also give their own stores the same name, which only the server can tell. */
+  private boolean isReplica(List<PrimaryRecord> all) throws IOException {
+    return !all.isEmpty()
+        && (texts.isReplica(name(all.getLast().getNumber())) || !isHomeOf(all.getLast()));
+  }
+
+  /** Whether this destination is certainly the home that a record names. */
+  private boolean isHomeOf(PrimaryRecord record) {
+    return record.getHome().getPlace().equals(texts.place()) && hasStoreOf(record).orElse(false);
+  }
+
+  /** Whether this is the store that a record names. Empty if that one does not answer. */
+  Optional<Boolean> hasStoreOf(PrimaryRecord record) {
+    var endpoint = record.getEndpoint();
+    if (endpoint.isEmpty() || endpoint.equals(texts.endpoint())) {
+      return Optional.of(true);
+    }
+    try {
+      if (!aliases.containsKey(endpoint)) {
+        aliases.put(endpoint, texts.isAlsoAt(endpoint));
+      }
+    } catch (IOException | BackupException e) {
+      // The next listing tries again.
+    }
+    return Optional.ofNullable(aliases.get(endpoint));
   }
 
   /** Returns the failover of 0.5.0 that has left a timeline. Its absence is asked for only once. */
@@ -61,11 +141,11 @@ public final class Records {
     return note;
   }
 
-  private Optional<PrimaryRecord> read(int number) throws IOException {
+  private Optional<PrimaryRecord> read(long number) throws IOException {
     return texts.readText(name(number)).map(text -> parse(number, text));
   }
 
-  private PrimaryRecord parse(int number, String text) {
+  private PrimaryRecord parse(long number, String text) {
     var record = PrimaryRecord.newBuilder();
     try {
       JsonFormat.parser().ignoringUnknownFields().merge(text, record);
@@ -77,8 +157,8 @@ public final class Records {
     }
     throw new BackupException(
         Reason.DAMAGED,
-        "%s in %s is damaged; delete the folder %s there, and run kelvin standby move at the primary"
-            .formatted(name(number), texts.place(), FOLDER));
+        "%s in %s is damaged; delete it, and the primary's kelvin backup run writes its record again"
+            .formatted(name(number), texts.place()));
   }
 
   /**
@@ -86,11 +166,16 @@ public final class Records {
    * an answer can get lost, so only the result tells who has succeeded.
    */
   Succession append(Succession read, PrimaryRecord.Builder record) throws IOException {
+    return write(
+        record.setNumber(Math.max(record.getNumber(), Succession.numberAfter(read.all()))).build());
+  }
+
+  private Succession write(PrimaryRecord record) throws IOException {
     requireConditions();
-    int number = read.all().size();
-    texts.createText(name(number), JsonFormat.printer().print(record.setNumber(number)));
-    var after = read();
-    if (after.all().size() <= number) {
+    long number = record.getNumber();
+    texts.createText(name(number), JsonFormat.printer().print(record));
+    var after = readFrom(number);
+    if (Succession.numberAfter(after.all()) <= number) {
       throw new BackupException(
           Reason.TARGET_UNREACHABLE, texts.place() + " does not show the new " + name(number));
     }
@@ -110,7 +195,7 @@ public final class Records {
     }
   }
 
-  private static String name(int number) {
+  private static String name(long number) {
     return FOLDER + number + ".json";
   }
 }

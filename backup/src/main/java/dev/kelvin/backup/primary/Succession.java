@@ -18,17 +18,19 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The records of a destination at one moment, and what they say of a cluster.
  *
- * @param all in the order of their numbers
+ * @param all in the order of their numbers. A lifecycle rule can have deleted some.
+ * @param replica whether they may have been written into another store
  */
 @NullMarked
-public record Succession(String place, List<PrimaryRecord> all) {
-  /** The last record, unless this is a copy of the destination in which it counts. */
+public record Succession(String place, String endpoint, List<PrimaryRecord> all, boolean replica) {
+  /** The last record, unless this is a copy of its home under another name. */
   public Optional<PrimaryRecord> current() {
     return all.reversed().stream().findFirst().filter(last -> place.equals(homeOf(last)));
   }
@@ -39,6 +41,27 @@ public record Succession(String place, List<PrimaryRecord> all) {
 
   PrimaryRecord last() {
     return all.getLast();
+  }
+
+  static long numberAfter(List<PrimaryRecord> all) {
+    return all.isEmpty() ? 0 : all.getLast().getNumber() + 1;
+  }
+
+  /** Whether a record is the last one. An agent of 0.6.0 has told it without its endpoint. */
+  public boolean endsWith(PrimaryRecord record) {
+    return !all.isEmpty()
+        && last().toBuilder()
+            .clearEndpoint()
+            .build()
+            .equals(record.toBuilder().clearEndpoint().build());
+  }
+
+  /** Whether a record is gone, and no later one has taken its place. */
+  boolean hasLost(PrimaryRecord record) {
+    return all.isEmpty()
+        || (!replica
+            && last().getNumber() < record.getNumber()
+            && last().getTimeMillis() <= record.getTimeMillis());
   }
 
   /** Whether a first record can be written for a cluster. */
@@ -53,34 +76,44 @@ public record Succession(String place, List<PrimaryRecord> all) {
 
   /** As {@link #doubt}, as far as the place alone tells. */
   static Optional<Condition> foreign(String place, Standing cluster) {
-    var home = homeOf(cluster.state().getRecord());
-    return cluster.hasHome() && !home.equals(place)
-        ? Optional.of(elsewhere(home, place))
+    var record = cluster.state().getRecord();
+    return cluster.hasHome() && !homeOf(record).equals(place)
+        ? Optional.of(elsewhere(record, place))
         : Optional.empty();
   }
 
-  private static Condition elsewhere(String home, String place) {
+  /** Names the home of a record as people give it to a command. */
+  public static String describeHome(PrimaryRecord record) {
+    return homeOf(record) + (record.getEndpoint().isEmpty() ? "" : " at " + record.getEndpoint());
+  }
+
+  static Condition elsewhere(PrimaryRecord record, String place) {
     return new Condition(
         Reason.NOT_HOME,
         "the record of who is primary is in %s, so %s has no say; use that destination, or run kelvin standby move at the primary"
-            .formatted(home, place));
+            .formatted(
+                describeHome(record),
+                place.equals(homeOf(record))
+                    ? "this bucket, which is a replica or cannot be compared with that one,"
+                    : place));
   }
 
   private @Nullable Condition doubtAtHome(Standing cluster) {
+    if (replica) {
+      return elsewhere(last(), place);
+    }
     if (cluster.hasHome()) {
       var known = cluster.state().getRecord();
-      return known.getNumber() < all.size() && last().getHome().equals(known.getHome())
+      boolean reached = known.getNumber() < numberAfter(all) || hasFailoverAfter(known);
+      return reached && last().getHome().equals(known.getHome())
           ? null
           : new Condition(
               Reason.NOT_HOME,
-              place
-                  + " has lost the record of who is primary; kelvin standby move --force at the primary writes it again");
+              "%s lacks the record of who is primary; see that the primary's kelvin backup run works with %s, or run kelvin standby move --force at the primary"
+                  .formatted(place, describeHome(known)));
     }
     if (all.isEmpty()) {
       return new Condition(Reason.NOT_HOME, place + " has no record of who is primary yet");
-    }
-    if (current().isEmpty()) {
-      return elsewhere(homeOf(last()), place);
     }
     return !cluster.hasData() || cluster.status().getUnused() || isRelated(cluster)
         ? null
@@ -88,6 +121,15 @@ public record Succession(String place, List<PrimaryRecord> all) {
             Reason.NOT_HOME,
             "the primary of %s is an unrelated cluster, with the timeline %s; give this one another destination"
                 .formatted(place, Timeline.idOf(last().getTimelineId())));
+  }
+
+  /** It has a lower number if its standby lagged, and the records between them were deleted. */
+  private boolean hasFailoverAfter(PrimaryRecord known) {
+    return all.stream()
+        .anyMatch(
+            record ->
+                record.getCause() == Cause.FAILOVER
+                    && record.getTimeMillis() > known.getTimeMillis());
   }
 
   private boolean isRelated(Standing cluster) {
@@ -105,11 +147,18 @@ public record Succession(String place, List<PrimaryRecord> all) {
   /** The record under which a cluster has made its own changes. */
   Optional<PrimaryRecord> recordOf(Standing cluster) {
     Predicate<PrimaryRecord> own = record -> names(record, cluster, cluster.timelineId());
-    return all.stream()
-        .skip(cluster.state().getRecord().getNumber())
+    var known = cluster.state().getRecord();
+    var deleted =
+        Stream.of(known).filter(_ -> cluster.hasHome() && at(known.getNumber()).isEmpty());
+    return Stream.concat(
+            deleted, all.stream().filter(record -> record.getNumber() >= known.getNumber()))
         .dropWhile(own.negate())
         .takeWhile(own)
         .reduce((_, later) -> later);
+  }
+
+  private Optional<PrimaryRecord> at(long number) {
+    return all.stream().filter(record -> record.getNumber() == number).findFirst();
   }
 
   /** A cluster that was set back can be named by a switchover that it has not lived through. */
@@ -142,7 +191,7 @@ public record Succession(String place, List<PrimaryRecord> all) {
   /** Where another cluster has taken over from this one by a switchover. */
   Optional<Origin> handover(Standing cluster) {
     return recordOf(cluster)
-        .flatMap(own -> all.stream().skip(own.getNumber() + 1).findFirst())
+        .flatMap(own -> at(own.getNumber() + 1))
         .filter(next -> next.getCause() == Cause.SWITCHOVER && !isBy(next, cluster))
         .map(PrimaryRecord::getOrigin);
   }
@@ -166,6 +215,13 @@ public record Succession(String place, List<PrimaryRecord> all) {
       }
     }
     return Optional.empty();
+  }
+
+  /** Who is primary beside a restored state. If all records are deleted, that state has one. */
+  public Optional<PrimaryRecord> primaryOfRestore(StandbyState original) {
+    return all.isEmpty()
+        ? Optional.of(original.getRecord()).filter(record -> place.equals(homeOf(record)))
+        : current();
   }
 
   /**
@@ -205,9 +261,13 @@ public record Succession(String place, List<PrimaryRecord> all) {
             .setTimelineId(cluster.timelineId())
             .setTimeMillis(nowMillis);
     if (all.isEmpty() || cause == Cause.MOVE) {
+      if (place.equals(homeOf(cluster.state().getRecord()))) {
+        // A replica can still get records of the old home.
+        record.setNumber(cluster.state().getRecord().getNumber() + 1);
+      }
       long id = Long.rotateLeft(nowMillis, Integer.SIZE) ^ cluster.status().getClusterId();
-      return record.setHome(Home.newBuilder().setId(id).setPlace(place));
+      return record.setHome(Home.newBuilder().setId(id).setPlace(place)).setEndpoint(endpoint);
     }
-    return record.setHome(last().getHome());
+    return record.setHome(last().getHome()).setEndpoint(last().getEndpoint());
   }
 }

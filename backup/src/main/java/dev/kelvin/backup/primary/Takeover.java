@@ -69,8 +69,7 @@ public record Takeover(RecordWatch watch, Site site) {
           Reason.NOT_DEMOTED,
           "the demoted primary does not know this destination as its home yet; see that it and its kelvin backup run work");
     }
-    if (!state.getRecord().equals(read.last())
-        || read.last().getTimelineId() != standby.timelineId()) {
+    if (!read.endsWith(state.getRecord()) || read.last().getTimelineId() != standby.timelineId()) {
       throw taken(read.last());
     }
   }
@@ -95,7 +94,8 @@ public record Takeover(RecordWatch watch, Site site) {
   }
 
   /**
-   * Refuses a failover through a destination that has no say.
+   * Refuses a failover through a destination that has no say. A replica will do if the home does
+   * not answer, because then no failover can fence the old primary.
    *
    * @return why the destination cannot be read
    */
@@ -108,8 +108,16 @@ public record Takeover(RecordWatch watch, Site site) {
     } catch (IOException | BackupException e) {
       return Optional.of(Condition.of(e));
     }
-    if (!cluster.hasHome() && !verdict.records().all().isEmpty()) {
-      refuse(verdict.records().doubt(cluster));
+    var read = verdict.records();
+    var record =
+        cluster.hasHome() || read.all().isEmpty() ? cluster.state().getRecord() : read.last();
+    if (!cluster.hasHome()
+        && !read.all().isEmpty()
+        && (!read.replica() || read.current().isEmpty())) {
+      refuse(read.doubt(cluster));
+    }
+    if (!watch.records().hasStoreOf(record).orElse(true)) {
+      refuse(Optional.of(Succession.elsewhere(record, read.place())));
     }
     return Optional.empty();
   }
@@ -120,7 +128,7 @@ public record Takeover(RecordWatch watch, Site site) {
     var primary =
         promote(standby, request.toBuilder().setEpoch(standby.nextEpoch(request)).setForce(true));
     try {
-      var read = watch.records().read();
+      var read = watch.records().read(primary);
       while (watch.isUnrecorded(primary, read)) {
         read = watch.record(primary, read);
       }
@@ -134,7 +142,7 @@ public record Takeover(RecordWatch watch, Site site) {
   public Optional<Condition> unseenPrimary() {
     var standby = site.standing();
     try {
-      var read = watch.records().read();
+      var read = watch.records().read(standby);
       if (read.doubt(standby).isPresent()
           || read.last().getNumber() <= standby.state().getRecord().getNumber()
           || read.last().getClusterId() == standby.status().getClusterId()) {
@@ -171,7 +179,7 @@ public record Takeover(RecordWatch watch, Site site) {
               ? "this cluster has no record to move; the first kelvin standby follow writes one"
               : "this cluster is no primary; give the --endpoints of the primary, or make one with kelvin standby promote");
     }
-    if (read.doubt(primary).isEmpty()) {
+    if (read.doubt(primary).isEmpty() && read.last().getEndpoint().equals(read.endpoint())) {
       return false;
     }
     if (!read.all().isEmpty() && !isPast(read.last(), primary)) {
@@ -181,6 +189,10 @@ public record Takeover(RecordWatch watch, Site site) {
               .formatted(read.place(), Timeline.idOf(read.last().getTimelineId())));
     }
     var record = read.next(Cause.MOVE, primary, primary.nowMillis());
+    if (read.doubt(primary).isEmpty()) {
+      // Only the endpoint changes, so a standby that lags can still fence this cluster.
+      record.setHome(read.last().getHome());
+    }
     if (!watch.records().append(read, record).last().equals(record.build())) {
       throw new BackupException(
           Reason.FAILED, "another cluster has written a record meanwhile; nothing was moved");

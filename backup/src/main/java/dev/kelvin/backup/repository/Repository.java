@@ -186,6 +186,28 @@ public record Repository(Target target, Codec codec, WorkDirectory work) impleme
   }
 
   @Override
+  public String endpoint() {
+    return target.endpoint();
+  }
+
+  @Override
+  public boolean isAlsoAt(String endpoint) throws IOException {
+    return target.isAlsoAt(endpoint);
+  }
+
+  @Override
+  public boolean isReplica(String name) throws IOException {
+    return target.isReplica(name);
+  }
+
+  @Override
+  public List<String> listTexts(String folder) throws IOException {
+    var names = new ArrayList<String>();
+    target.list(folder, (name, _) -> names.add(name));
+    return names;
+  }
+
+  @Override
   public boolean createText(String name, String text) throws IOException {
     try (var file = work.file()) {
       Files.writeString(file.path(), text + "\n");

@@ -190,8 +190,12 @@ final class Replicator {
 
   /** A demoted cluster goes on as soon as the record names its successor. */
   private boolean isQuiet(Standing standby) throws IOException {
-    return survey.way() != Course.Way.STAY
-        || watch.records().read().current().equals(Optional.of(standby.state().getRecord()));
+    return survey.way() != Course.Way.STAY || isLast(standby);
+  }
+
+  private boolean isLast(Standing standby) throws IOException {
+    var read = watch.records().read(standby);
+    return read.current().isPresent() && read.endsWith(standby.state().getRecord());
   }
 
   /** Revisions never go back, because the standby's watchers would miss events. */

@@ -31,6 +31,11 @@ public record S3Settings(
     Optional<String> region,
     boolean pathStyle,
     Optional<Path> authorities) {
+  /** The same for another server. */
+  public S3Settings at(String otherEndpoint) {
+    return new S3Settings(Optional.of(URI.create(otherEndpoint)), region, pathStyle, authorities);
+  }
+
   S3Client connect() throws IOException {
     var http = UrlConnectionHttpClient.builder().connectionTimeout(Duration.ofSeconds(5));
     if (authorities.isPresent()) {

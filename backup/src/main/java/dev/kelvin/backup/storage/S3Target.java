@@ -20,6 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -29,10 +32,12 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.ReplicationStatus;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /** A target in a bucket of S3, or of a store with the same API. */
@@ -52,10 +57,19 @@ public final class S3Target implements Target {
           .apiCallAttemptTimeout(Duration.ofMinutes(2))
           .build();
 
+  /** Begins the names of the empty objects that show whether two endpoints are one store. */
+  private static final String RACE = "primary/race-";
+
+  private static final int RACES = 4;
+
+  /** The other endpoint can be at a site that is lost. */
+  private static final AwsRequestOverrideConfiguration RACE_LIMIT =
+      AwsRequestOverrideConfiguration.builder().apiCallTimeout(Duration.ofSeconds(5)).build();
+
   private final S3Client s3;
   private final String bucket;
   private final String prefix;
-  private final String server;
+  private final S3Settings settings;
   private volatile Optional<String> deletionWarning = Optional.empty();
 
   /**
@@ -64,7 +78,7 @@ public final class S3Target implements Target {
   public S3Target(String bucket, String prefix, S3Settings settings) throws IOException {
     this.bucket = bucket;
     this.prefix = prefix;
-    server = settings.endpoint().map(URI::toString).orElse("");
+    this.settings = settings;
     s3 = settings.connect();
   }
 
@@ -75,7 +89,82 @@ public final class S3Target implements Target {
 
   @Override
   public String identity() {
-    return server + url();
+    return settings.endpoint().map(URI::toString).orElse("") + url();
+  }
+
+  @Override
+  public String endpoint() {
+    var client = s3.serviceClientConfiguration();
+    return client
+        .endpointOverride()
+        .map(uri -> uri.toString().replaceFirst("/$", ""))
+        .orElse("https://s3.%s.amazonaws.com".formatted(client.region().id()));
+  }
+
+  /**
+   * A fast replica passes a test of reading. But only one store lets just one of two writes win.
+   */
+  @Override
+  public boolean isAlsoAt(String endpoint) throws IOException {
+    try (var other = new S3Target(bucket, prefix, settings.at(endpoint))) {
+      // Nothing is written unless the other one answers. This also opens its connection.
+      other.head(RACE, RACE_LIMIT);
+      for (int round = 0; round < RACES; round++) {
+        var name = RACE + UUID.randomUUID();
+        var there =
+            CompletableFuture.supplyAsync(() -> other.claim(name), Thread::startVirtualThread);
+        try {
+          boolean wonHere = claim(name);
+          if (there.join() && wonHere) {
+            other.discard(name);
+            return false;
+          }
+        } catch (CompletionException e) {
+          throw new IOException(e.getCause());
+        } finally {
+          discard(name);
+        }
+      }
+      return true;
+    }
+  }
+
+  private boolean claim(String name) {
+    return create(
+        () ->
+            s3.putObject(
+                r ->
+                    r.bucket(bucket)
+                        .key(prefix + name)
+                        .ifNoneMatch("*")
+                        .overrideConfiguration(RACE_LIMIT),
+                RequestBody.empty()));
+  }
+
+  private void discard(String name) {
+    try {
+      s3.deleteObject(r -> r.bucket(bucket).key(prefix + name).overrideConfiguration(RACE_LIMIT));
+    } catch (SdkException e) {
+      // A standby needs no right to delete, and the object is empty.
+    }
+  }
+
+  @Override
+  public boolean isReplica(String name) {
+    return head(name, UPLOAD_LIMIT)
+        .filter(object -> object.replicationStatus() == ReplicationStatus.REPLICA)
+        .isPresent();
+  }
+
+  private Optional<HeadObjectResponse> head(String name, AwsRequestOverrideConfiguration limit) {
+    try {
+      return Optional.of(
+          s3.headObject(r -> r.bucket(bucket).key(prefix + name).overrideConfiguration(limit)));
+    } catch (NoSuchKeyException e) {
+      return Optional.empty();
+    } catch (SdkException e) {
+      throw explain(Access.READ, e);
+    }
   }
 
   @Override
@@ -106,7 +195,7 @@ public final class S3Target implements Target {
       if (content.size() > PART_BYTES) {
         uploadInParts(prefix + name, content);
       } else {
-        put(PutObjectRequest.builder(), name, file);
+        s3.putObject(putRequest(name, file).build(), RequestBody.fromFile(file));
       }
     } catch (SdkException e) {
       throw explain(Access.WRITE, e);
@@ -115,8 +204,13 @@ public final class S3Target implements Target {
 
   @Override
   public boolean create(String name, Path file) throws IOException {
+    var request = putRequest(name, file).ifNoneMatch("*").build();
+    return create(() -> s3.putObject(request, RequestBody.fromFile(file)));
+  }
+
+  private boolean create(Runnable conditionalWrite) {
     try {
-      put(PutObjectRequest.builder().ifNoneMatch("*"), name, file);
+      conditionalWrite.run();
       return true;
     } catch (SdkException e) {
       if (e instanceof AwsServiceException refusal && NAME_TAKEN.contains(refusal.statusCode())) {
@@ -126,13 +220,12 @@ public final class S3Target implements Target {
     }
   }
 
-  private void put(PutObjectRequest.Builder request, String name, Path file) throws IOException {
-    request
+  private PutObjectRequest.Builder putRequest(String name, Path file) throws IOException {
+    return PutObjectRequest.builder()
         .bucket(bucket)
         .key(prefix + name)
         .contentMD5(md5(MoreFiles.asByteSource(file)))
         .overrideConfiguration(UPLOAD_LIMIT);
-    s3.putObject(request.build(), RequestBody.fromFile(file));
   }
 
   private void uploadInParts(String key, ByteSource content) throws IOException {

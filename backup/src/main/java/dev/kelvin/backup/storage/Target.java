@@ -18,9 +18,24 @@ import org.jspecify.annotations.NullMarked;
 public interface Target extends AutoCloseable {
   String url();
 
-  /** The URL in a form that is the same for all who reach this target, and differs for a copy. */
+  /** The URL in a form that is the same for all who reach this target, or a replica of it. */
   default String place() {
     return url();
+  }
+
+  /** The server that has the place, as this process names it. Empty for a directory. */
+  default String endpoint() {
+    return "";
+  }
+
+  /** Whether another endpoint leads to this very target, and not to a replica. Writes to both. */
+  default boolean isAlsoAt(String endpoint) throws IOException {
+    return false;
+  }
+
+  /** Whether the server says that an object has come by replication. */
+  default boolean isReplica(String name) throws IOException {
+    return false;
   }
 
   /** Tells this target from others, also from those with the same URL elsewhere. */

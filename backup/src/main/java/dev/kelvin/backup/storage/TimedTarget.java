@@ -86,6 +86,21 @@ public final class TimedTarget implements Target {
   }
 
   @Override
+  public String endpoint() {
+    return target.endpoint();
+  }
+
+  @Override
+  public boolean isAlsoAt(String endpoint) throws IOException {
+    return call(() -> target.isAlsoAt(endpoint), listed::get);
+  }
+
+  @Override
+  public boolean isReplica(String name) throws IOException {
+    return call(() -> target.isReplica(name), listed::get);
+  }
+
+  @Override
   public String identity() throws IOException {
     return call(target::identity, listed::get);
   }

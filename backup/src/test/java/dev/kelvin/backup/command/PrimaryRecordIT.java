@@ -98,6 +98,104 @@ class PrimaryRecordIT {
     assertRefusesWrites(east, "is a standby");
   }
 
+  private Site site(Backup target) throws IOException {
+    sites.add(new Site(target, 1, ""));
+    return sites.getLast();
+  }
+
+  private static Backup bucket(Path directory, String host, S3Server server) {
+    var endpoint = "--s3-endpoint=http://%s:%d".formatted(host, server.port);
+    return new Backup(directory, List.of("s3://target/demo", endpoint), "");
+  }
+
+  @Test
+  void anotherNameOfTheStoreHasASayAndAReplicaHasNone() throws Exception {
+    var eastDirectory = Files.createDirectory(directory.resolve("east"));
+    var westDirectory = Files.createDirectory(directory.resolve("west"));
+    try (var replicaServer = new S3Server(westDirectory)) {
+      var replica = bucket(directory, "127.0.0.1", replicaServer);
+      Site east;
+      try (var server = new S3Server(eastDirectory)) {
+        east = site(bucket(directory, "127.0.0.1", server));
+        var west = pair(east, site(bucket(directory, "localhost", server))).standby();
+        east.succeeded(east.demote());
+        west.await("the demotion", () -> west.standing().state().getHandedOver());
+        east.kill("run");
+        Backup.copy(eastDirectory.resolve("target/demo"), westDirectory.resolve("target/demo"));
+
+        for (var site : List.of(east, west)) {
+          site.failed(site.runWith(replica, "promote", "--wait=0s"), "has no say");
+          site.failed(site.runWith(replica, "promote", "--force", "--yes"), "has no say");
+        }
+        west.succeeded(west.promote());
+        east.failed(east.promote("--wait=0s"), "has taken over");
+        assertRefusesWrites(east, "is a standby");
+        west.close();
+        sites.remove(west);
+      }
+
+      var forced = east.runWith(replica, "promote", "--force", "--yes");
+      east.succeeded(forced);
+      assertTrue(forced.err().contains("the old primary is not fenced"), forced.err());
+      east.failed(east.runWith(replica, "move", "--yes"), "add --force");
+      east.succeeded(east.runWith(replica, "move", "--force", "--yes"));
+      east.startWriter(replica);
+      east.await("an agent at the home", () -> !east.standing().status().getWithoutAgent());
+      east.succeeded(east.demote());
+      east.succeeded(east.runWith(replica, "promote"));
+    }
+  }
+
+  @Test
+  void aRecordWithoutAnEndpointFencesAndAMoveAddsOne() throws Exception {
+    try (var server = new S3Server(directory)) {
+      var home = bucket(directory, "127.0.0.1", server);
+      var east = site(home);
+      east.put("key", "first");
+      east.saveSnapshot();
+      // As 0.6.0 has written it.
+      var folder = Files.createDirectories(directory.resolve("target/demo/primary"));
+      Files.writeString(
+          folder.resolve("0.json"),
+          """
+          {"home": {"id": "7", "place": "s3://target/demo/"}, "timelineId": "%s", "timeMillis": "1"}
+          """
+              .formatted(Long.toUnsignedString(east.standing().timelineId())));
+      var west = pair(east, site(home)).standby();
+      assertEquals("", east.standing().state().getRecord().getEndpoint());
+      west.kill("follow");
+
+      east.succeeded(east.runWith(home, "move", "--yes"));
+      assertEquals(
+          "http://127.0.0.1:" + server.port, east.standing().state().getRecord().getEndpoint());
+      assertTrue(east.succeeded(east.runWith(home, "move", "--yes")).contains("already"));
+
+      west.succeeded(west.promote("--force", "--yes"));
+      east.await("fenced", () -> east.standing().isFenced());
+    }
+  }
+
+  @Test
+  void theFenceOutlastsTheDeletionOfAllRecords() throws Exception {
+    var pair = pair();
+    var east = pair.primary();
+    var west = pair.standby();
+    var first = directory.resolve("home/target/primary/0.json");
+    var text = Files.readString(first);
+    Files.delete(first);
+    east.await("its record again", () -> Files.exists(first));
+    assertEquals(text, Files.readString(first));
+    west.awaitRevision(east.put("key", "third"));
+
+    east.kill("run");
+    Files.delete(first);
+    assertRefusesWrites(restored(), "is a standby");
+    west.succeeded(west.promote("--force", "--yes"));
+    Files.delete(first);
+    east.startWriter();
+    east.await("fenced", () -> east.standing().isFenced());
+  }
+
   @Test
   void aPrimaryMovesItsHomeOnlyIfThatNamesItOrByForce() throws Exception {
     var pair = pair();

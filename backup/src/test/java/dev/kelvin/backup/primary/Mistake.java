@@ -10,6 +10,10 @@ enum Mistake {
   PROMOTION_THROUGH_A_COPY,
   /** So does a failover, as in a drill. */
   FAILOVER_THROUGH_A_COPY,
+  /** A replica of the bucket passes for the home, whose name it has. */
+  HOME_BY_NAME,
+  /** Without the first record, no later one is found. */
+  READ_FROM_THE_FIRST,
   /** A restored cluster opens without a look at the record. */
   RESTORE_OPENS,
   /** Only changes of keys keep a replaced primary from becoming a standby. */

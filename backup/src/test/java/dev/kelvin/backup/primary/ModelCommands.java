@@ -32,13 +32,13 @@ final class ModelCommands {
   private final Site site;
   private final RecordWatch watch;
 
-  /** The destination passes for the given place. */
-  ModelCommands(World world, int at, ModelDestination destination, String place) {
+  /** The destination passes for the given one. The last site has its own names for the servers. */
+  ModelCommands(World world, int at, ModelDestination destination, ModelDestination named) {
     this.world = world;
     this.at = at;
     this.destination = destination;
     site = world.site(at);
-    watch = world.watch(destination, place);
+    watch = world.watch(destination, named.place, named.endpoint + (at == 2 ? "-alias" : ""));
   }
 
   /** The backup agent. The plain backups of other databases are left out. */
@@ -69,6 +69,12 @@ final class ModelCommands {
         confirm(cluster);
       }
     }
+  }
+
+  /** Fails with what the backup agent warns of. */
+  void requireNoWarning() throws IOException {
+    var warning = watch.look(site).warning();
+    require(warning.isEmpty(), warning.map(Condition::message).orElse(""));
   }
 
   private void confirm(ModelCluster cluster) {
@@ -236,9 +242,10 @@ final class ModelCommands {
 
   /** Replaces the cluster by one that is restored from the destination, if that has a backup. */
   void restore(boolean chosen, boolean copy) throws IOException {
-    var primary = watch.records().read().current();
+    var records = watch.records().read();
     long timelineId =
-        primary
+        records
+            .current()
             .map(PrimaryRecord::getTimelineId)
             .filter(destination.listedTimelines::containsKey)
             .or(() -> destination.listedTimelines.keySet().stream().findFirst())
@@ -248,6 +255,7 @@ final class ModelCommands {
     if (!all.isEmpty()) {
       var changes = all.subList(0, chosen ? 1 + world.random.nextInt(all.size()) : all.size());
       var end = changes.getLast();
+      var primary = records.primaryOfRestore(end.role());
       if (primary.isEmpty() || copy) {
         cluster = cluster.cloneOf(timelineId, changes, world.nextRevision());
       } else if (world.mistake == Mistake.RESTORE_OPENS) {

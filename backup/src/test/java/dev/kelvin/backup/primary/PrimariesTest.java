@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @NullMarked
 class PrimariesTest {
   private static final long FIRST_SEED = Long.getLong("kelvin.primaries.seed", 0);
-  private static final int SEEDS = Integer.getInteger("kelvin.primaries.seeds", 2000);
+  private static final int SEEDS = Integer.getInteger("kelvin.primaries.seeds", 2500);
 
   /** A virtual thread hands over to another one faster than a platform thread does. */
   private static <T> T onVirtualThread(Supplier<T> work) {
@@ -72,6 +72,8 @@ class PrimariesTest {
   @CsvSource({
     "PROMOTION_THROUGH_A_COPY, two clusters take writes",
     "FAILOVER_THROUGH_A_COPY, two clusters take writes",
+    "HOME_BY_NAME, two clusters take writes",
+    "READ_FROM_THE_FIRST, primaries of",
     "RESTORE_OPENS, two clusters take writes",
     "ONLY_KEYS_ARE_NAMED, without naming it",
     "IMPATIENT_FAILOVER, leaves changes in the backup",

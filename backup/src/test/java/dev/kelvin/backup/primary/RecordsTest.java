@@ -74,6 +74,26 @@ class RecordsTest {
               }
 
               @Override
+              public String endpoint() {
+                return "http://127.0.0.1";
+              }
+
+              @Override
+              public boolean isAlsoAt(String endpoint) {
+                return false;
+              }
+
+              @Override
+              public boolean isReplica(String name) {
+                return false;
+              }
+
+              @Override
+              public List<String> listTexts(String folder) {
+                return written;
+              }
+
+              @Override
               public Optional<String> readText(String name) {
                 return Optional.empty();
               }
@@ -87,6 +107,25 @@ class RecordsTest {
         assertThrows(BackupException.class, () -> records.append(records.read(), record(1)));
     assertEquals(Reason.TARGET_REFUSED, refusal.reason());
     assertEquals(Set.of("primary/probe"), Set.copyOf(written));
+  }
+
+  @Test
+  void aRunningReaderFindsARecordBehindAGap() throws IOException {
+    var repository = repository();
+    var reader = new Records(repository);
+    var writer = new Records(repository);
+    writer.append(writer.read(), record(0));
+    assertEquals(0, reader.read().last().getClusterId());
+    writer.append(writer.read(), record(1));
+    writer.append(writer.read(), record(2));
+    repository.target().delete("primary/1.json");
+
+    for (int read = 0; read < 12; read++) {
+      reader.read();
+    }
+
+    assertEquals(2, reader.read().last().getClusterId());
+    assertEquals(3, reader.append(reader.read(), record(3)).last().getNumber());
   }
 
   @Test

@@ -33,6 +33,12 @@ final class Simulation {
   private final World world;
   private final Random random;
   private final boolean mayForce;
+  private final boolean bothWays;
+  private final boolean hasLifecycleRule;
+  private boolean hasExpired;
+
+  /** What people give a cluster that knows no home. */
+  private ModelDestination firstHome;
 
   private interface Command {
     void run(ModelCommands commands) throws IOException;
@@ -42,6 +48,9 @@ final class Simulation {
     world = new World(seed, mistake);
     random = world.random;
     mayForce = seed % 2 == 0;
+    bothWays = random.nextBoolean();
+    hasLifecycleRule = random.nextBoolean();
+    firstHome = world.destinations.getFirst();
   }
 
   /** Returns what has happened. */
@@ -53,8 +62,10 @@ final class Simulation {
         step();
       }
       calm();
-      supersededPrimariesStop();
-      repair();
+      if (!world.ambiguous) {
+        supersededPrimariesStop();
+        repair();
+      }
       return world.log;
     } catch (AssertionError e) {
       throw new AssertionError(e.getMessage() + "\n" + String.join("\n", world.log), e);
@@ -80,12 +91,10 @@ final class Simulation {
     boolean blind =
         (world.mistake == Mistake.PROMOTION_THROUGH_A_COPY && name.equals("promote"))
             || (world.mistake == Mistake.FAILOVER_THROUGH_A_COPY && name.equals("failover"));
-    var place = blind ? homeOf(site).place : destination.place;
-    var title =
-        "%s at %d (%d) with %s".formatted(name, site, world.at(site).id(), destination.place);
+    var title = "%s at %d (%d) with %s".formatted(name, site, world.at(site).id(), destination);
     world.log.add(title);
     try {
-      command.run(new ModelCommands(world, site, destination, place));
+      command.run(new ModelCommands(world, site, destination, blind ? homeOf(site) : destination));
       return "";
     } catch (BackupException | ServerException | World.NoAnswerException | IOException e) {
       world.log.add("  " + title + ": " + e.getMessage());
@@ -94,11 +103,13 @@ final class Simulation {
   }
 
   private ModelDestination homeOf(int site) {
-    var place = world.at(site).role().getRecord().getHome().getPlace();
+    return homeOf(world.at(site).role().getRecord()).orElse(firstHome);
+  }
+
+  private Optional<ModelDestination> homeOf(PrimaryRecord record) {
     return world.destinations.stream()
-        .filter(destination -> destination.place.equals(place))
-        .findFirst()
-        .orElse(world.destinations.getFirst());
+        .filter(destination -> destination.isAt(record.getHome().getPlace(), record.getEndpoint()))
+        .findFirst();
   }
 
   private void step() {
@@ -113,8 +124,10 @@ final class Simulation {
       }
     } else if (draw < 88) {
       world.write(site, random.nextBoolean());
-    } else if (draw < 95) {
+    } else if (draw < 93) {
       destination.catchUpListings();
+    } else if (draw < 95) {
+      replicate();
     } else if (draw < 97) {
       deliver();
     } else if (draw < 98) {
@@ -122,6 +135,36 @@ final class Simulation {
     } else {
       disaster(site, destination);
     }
+  }
+
+  private void replicate() {
+    var east = world.destinations.get(0);
+    var west = world.destinations.get(1);
+    west.replicate(east, random);
+    if (bothWays) {
+      east.replicate(west, random);
+    }
+  }
+
+  /** Its agents tell a cluster its home within a minute. */
+  private boolean isHomeUnknown() {
+    return world
+        .clusters()
+        .anyMatch(
+            cluster ->
+                cluster.member() && cluster.standing(0).hasData() && !cluster.role().hasRecord());
+  }
+
+  /** Objects expire after days, which no command lasts. */
+  private void expire(ModelDestination destination) {
+    world.turns.killAll();
+    while (!world.delayed.isEmpty()) {
+      deliver();
+    }
+    hasExpired = true;
+    destination.expire(1 + random.nextInt(4));
+    world.log.add(
+        "a lifecycle rule leaves %s in %s".formatted(destination.texts.keySet(), destination));
   }
 
   private <T> T any(List<T> all) {
@@ -139,7 +182,8 @@ final class Simulation {
     } else if (draw < 36) {
       start("promote", site, destination, ModelCommands::promote);
     } else if (draw < 39) {
-      if (mayForce || (world.at(site).role().hasRecord() && !destination.equals(homeOf(site)))) {
+      if (mayForce
+          || (world.at(site).role().hasRecord() && !destination.place.equals(homeOf(site).place))) {
         start("failover", site, destination, ModelCommands::failOver);
       }
     } else if (!mayForce) {
@@ -165,11 +209,11 @@ final class Simulation {
   private void disaster(int site, ModelDestination destination) {
     var cluster = world.at(site);
     var past = world.disks.get(site).stream().filter(old -> old.id() == cluster.id()).toList();
-    switch (random.nextInt(6)) {
+    switch (random.nextInt(8)) {
       case 0, 1 -> {
         var copy = world.destinations.getLast();
         if (copy.texts.isEmpty()) {
-          world.log.add("copy of " + destination.place);
+          world.log.add("copy of " + destination);
           copy.copy(destination);
         }
       }
@@ -192,6 +236,12 @@ final class Simulation {
           world.forced = true;
           world.setBack.add(site);
           world.replace(site, any(past));
+          world.ambiguous |= hasExpired && isHomeUnknown();
+        }
+      }
+      case 5, 6 -> {
+        if (hasLifecycleRule && !isHomeUnknown()) {
+          expire(destination);
         }
       }
       default -> {
@@ -214,6 +264,8 @@ final class Simulation {
       destination.away = false;
       destination.catchUpListings();
     }
+    // A replica names the home.
+    firstHome = read(firstHome).current().flatMap(this::homeOf).orElse(firstHome);
   }
 
   /** The first look records the failovers that waited. No later one finds a second primary. */
@@ -221,6 +273,7 @@ final class Simulation {
     var before = primariesByHome();
     for (int look = 0; look < 6; look++) {
       attempt("backup", look % 3, homeOf(look % 3), ModelCommands::backUp);
+      homeOf(look % 3).catchUpListings();
     }
     var after = primariesByHome();
     after.forEach((home, ids) -> assertEquals(1, ids.size(), "primaries of " + home));
@@ -252,8 +305,13 @@ final class Simulation {
   }
 
   private Optional<PrimaryRecord> last(ModelDestination destination) {
+    var read = read(destination);
+    return read.current().filter(_ -> !read.replica());
+  }
+
+  private Succession read(ModelDestination destination) {
     try {
-      return world.watch(destination, destination.place).records().read().current();
+      return world.watch(destination, destination.place, destination.endpoint).records().read();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -319,6 +377,10 @@ final class Simulation {
     while (!stored.isEmpty()
         && world.at(primary).revision() <= stored.getLast().position().getRevision()) {
       world.write(primary, true);
+    }
+    if (attempt("warning", primary, home, ModelCommands::requireNoWarning)
+        .contains("standby move")) {
+      attempt("move", primary, home, ModelCommands::move);
     }
     attempt("backup", primary, home, ModelCommands::backUp);
     home.catchUpListings();

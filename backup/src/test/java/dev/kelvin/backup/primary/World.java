@@ -34,7 +34,11 @@ final class World {
   final Mistake mistake;
   final Turns turns;
   final List<ModelDestination> destinations =
-      Stream.of("s3://home/", "s3://second/", "s3://copy/").map(ModelDestination::new).toList();
+      List.of(
+          new ModelDestination("s3://home/", "east"),
+          new ModelDestination("s3://home/", "west"),
+          new ModelDestination("s3://second/", "east"),
+          new ModelDestination("s3://copy/", "east"));
 
   /** All states that the disk of each site has had. The last one is the present. */
   final List<List<ModelCluster>> disks = new ArrayList<>();
@@ -58,6 +62,15 @@ final class World {
 
   /** Whether a failover or an old disk can have made a second primary. */
   boolean forced;
+
+  /**
+   * Whether standbys have begun two homes of one name, or a primary has got a disk without its home
+   * after records have expired. People must then choose, so only the safety is checked.
+   */
+  boolean ambiguous;
+
+  private final Set<String> firstRecords = new HashSet<>();
+  private final Set<String> placesWithHome = new HashSet<>();
 
   /** Those of the database. */
   private final Set<Long> timelines = new HashSet<>();
@@ -239,8 +252,8 @@ final class World {
     return after.role();
   }
 
-  /** The real logic for a destination, which believes that it is at the given place. */
-  RecordWatch watch(ModelDestination destination, String place) {
+  /** The real logic for a destination, which believes that it has the given names. */
+  RecordWatch watch(ModelDestination destination, String place, String endpoint) {
     var texts =
         new Texts() {
           @Override
@@ -249,8 +262,31 @@ final class World {
           }
 
           @Override
+          public String endpoint() {
+            return endpoint;
+          }
+
+          @Override
+          public boolean isAlsoAt(String otherEndpoint) {
+            var other =
+                destinations.stream().filter(any -> any.isAt(place, otherEndpoint)).findAny();
+            return mistake == Mistake.HOME_BY_NAME
+                || ask(other.orElse(destination), () -> other.equals(Optional.of(destination)));
+          }
+
+          @Override
+          public boolean isReplica(String name) {
+            return false;
+          }
+
+          @Override
+          public List<String> listTexts(String folder) {
+            return ask(destination, () -> List.copyOf(destination.listedTexts));
+          }
+
+          @Override
           public Optional<String> readText(String name) {
-            return ask(destination, () -> Optional.ofNullable(destination.texts.get(name)));
+            return ask(destination, () -> read(destination, name));
           }
 
           @Override
@@ -266,6 +302,14 @@ final class World {
                 .map(ModelCluster.Change::position));
   }
 
+  private Optional<String> read(ModelDestination destination, String name) {
+    return Optional.ofNullable(destination.texts.get(name))
+        .filter(
+            _ ->
+                mistake != Mistake.READ_FROM_THE_FIRST
+                    || destination.texts.containsKey("primary/0.json"));
+  }
+
   private boolean create(ModelDestination destination, String name, String text) {
     boolean isRecord = name.endsWith(".json");
     boolean byListing = mistake == Mistake.CLAIM_BY_LISTING && isRecord;
@@ -273,8 +317,11 @@ final class World {
       return false;
     }
     destination.texts.put(name, text);
+    destination.unreplicated.add(name);
     if (isRecord) {
-      log.add("  " + destination.place + name + " " + text.replaceAll("\\s+", " "));
+      boolean isNewHome = name.equals("primary/0.json") && firstRecords.add(text);
+      ambiguous |= isNewHome && !placesWithHome.add(destination.place);
+      log.add("  " + destination + name + " " + text.replaceAll("\\s+", " "));
     }
     return true;
   }

@@ -137,6 +137,31 @@ class S3TargetTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"REPLICA, true", "COMPLETED, false", "PENDING, false"})
+  void theServerTellsAReplica(String status, boolean replica) throws IOException {
+    try (var target =
+        target(
+            exchange -> {
+              exchange.getResponseHeaders().add("x-amz-replication-status", status);
+              answer(exchange, 200, "");
+            })) {
+      assertEquals(replica, target.isReplica("a"));
+    }
+  }
+
+  @Test
+  void nothingIsWrittenToCompareWithAnEndpointThatDoesNotAnswer() throws IOException {
+    try (var target = target(exchange -> answer(exchange, 200, ""))) {
+      var closed = "http://127.0.0.1:" + FreePorts.take();
+      assertSays(
+          "TargetUnreachable",
+          "cannot be reached",
+          assertThrows(BackupException.class, () -> target.isAlsoAt(closed)));
+      assertEquals(List.of(), requests);
+    }
+  }
+
   @Test
   void manyObjectsAreDeletedWithOneRequest() throws IOException {
     var result =
