@@ -240,12 +240,25 @@ class RequestHandlerTest {
 
   /** Each letter is a range that is serializable or linearizable, also in a nested transaction. */
   @ParameterizedTest
-  @CsvSource({"'', '', 1", "s, '', 0", "s, s, 0", "'', s, 0", "s, l, 1", "l, s, 1", "sl, '', 1"})
+  @CsvSource({
+    "'', '', 1",
+    "s, , 0",
+    "ss, , 0",
+    "sl, , 1",
+    "'', , 1",
+    "s, '', 1",
+    "s, s, 1",
+    "'', s, 1",
+    "s, l, 1",
+    "l, s, 1"
+  })
   void aTransactionWithoutAWriteIsARead(String own, String nested, int barriers) {
     var txn = TxnRequest.newBuilder();
     own.chars().forEach(kind -> txn.addSuccessBuilder().setRequestRange(range(kind == 's')));
-    var inner = txn.addFailureBuilder().getRequestTxnBuilder();
-    nested.chars().forEach(kind -> inner.addFailureBuilder().setRequestRange(range(kind == 's')));
+    if (nested != null) {
+      var inner = txn.addFailureBuilder().getRequestTxnBuilder();
+      nested.chars().forEach(kind -> inner.addFailureBuilder().setRequestRange(range(kind == 's')));
+    }
     requests.writes().txn(txn.build(), txn.build().toByteArray(), exchange);
     assertInstanceOf(Outcome.Done.class, exchange.answer());
     assertEquals(0, node.replica.proposals.get());

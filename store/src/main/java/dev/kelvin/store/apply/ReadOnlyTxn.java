@@ -56,10 +56,12 @@ public final class ReadOnlyTxn {
 
   /**
    * Whether a transaction that only reads may see an old state. Unlike in etcd, it must have a
-   * range that says so: who only compares wants to know what is true now.
+   * range that says so: who only compares wants to know what is true now. As in etcd, one with a
+   * nested transaction may not.
    */
   public static boolean isSerializable(TxnRequest txn) {
-    return all(txn, RangeRequest::getSerializable) && !all(txn, _ -> false);
+    return ops(txn).findAny().isPresent()
+        && ops(txn).allMatch(op -> op.getRequestRange().getSerializable());
   }
 
   /** Whether all operations are ranges with a property. */
