@@ -31,12 +31,14 @@ final class StatusServer {
                 .setEventLoopPoolSize(1)
                 .setUseDaemonThread(true)
                 .setFileSystemOptions(files));
+    // Unlike [::], 0.0.0.0 also works on a host without IPv6. On others, it has both families.
+    var host = address.getHost().matches("[0:]*:[0:]*") ? "0.0.0.0" : address.getHost();
     try {
       vertx
           .createHttpServer(
               new HttpServerOptions().setIdleTimeout(IDLE_SECONDS).setHttp2ClearTextEnabled(false))
           .requestHandler(request -> answer(request, status))
-          .listen(address.getPort(), address.getHost())
+          .listen(address.getPort(), host)
           .toCompletionStage()
           .toCompletableFuture()
           .join();

@@ -45,7 +45,9 @@ public record Address(String host, int port) {
       throw new IllegalArgumentException(PORTS);
     }
     var v6 = match.group("v6");
-    return new Address(v6 != null ? v6 : match.group("host"), port);
+    var address = new Address(v6 != null ? v6 : match.group("host"), port);
+    // For Java, as for Go, 0.0.0.0 has IPv6 too. Unlike [::], it also works on a host without that.
+    return address.wildcard() ? new Address("0.0.0.0", port) : address;
   }
 
   /** Whether this address stands for all interfaces. Nobody can connect to such an address. */

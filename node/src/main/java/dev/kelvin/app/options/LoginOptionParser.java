@@ -109,9 +109,14 @@ public final class LoginOptionParser {
    */
   public static String passwordIn(Path file) {
     try {
-      var password = OptionSources.text(file).replaceFirst("[\\r\\n]+\\z", "");
-      if (password.isEmpty()) {
+      var lines = OptionSources.text(file).lines().filter(line -> !line.isBlank()).toList();
+      if (lines.isEmpty()) {
         throw new IllegalArgumentException("must be a file with a password, and is empty");
+      }
+      var password = lines.getFirst();
+      if (lines.size() > 1 || !password.equals(password.strip())) {
+        throw new IllegalArgumentException(
+            "must be a file with only the password: one line, without a space at either end");
       }
       return password;
     } catch (IOException e) {
