@@ -21,7 +21,7 @@ declare module "*/htm/standalone.module.js" {
 }
 
 declare module "*/diff/diff/line.js" {
-  export function diffLines(before: string, after: string, options: { maxEditLength: number }): DiffPart[] | undefined;
+  export function diffLines(before: string, after: string, options: { timeout: number }): DiffPart[] | undefined;
 }
 
 declare module "*/js-yaml/js-yaml.mjs" {

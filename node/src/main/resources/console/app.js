@@ -7,8 +7,8 @@ import { KeyView } from "./keys/key.js";
 import * as api from "./shared/api.js";
 import { AppContext, useLoad } from "./shared/hooks.js";
 import { Shortcuts, onKey } from "./shared/keyboard.js";
-import { html, render, useEffect, useLayoutEffect, useState } from "./shared/preact.js";
-import { currentRoute, link } from "./shared/route.js";
+import { html, render, useEffect, useLayoutEffect, useRef, useState } from "./shared/preact.js";
+import { currentRoute, dropParameters, link } from "./shared/route.js";
 import { CallError, hasToken, logOut } from "./shared/session.js";
 import { Choice, Empty, Icon, Loading, Notice, Throttled } from "./shared/widgets.js";
 import { ClientsView } from "./views/clients.js";
@@ -19,6 +19,14 @@ import { UsageView } from "./views/usage.js";
 import { UsersView } from "./views/users.js";
 
 const THEME = "kelvin theme";
+
+/** The roles and the phases of a migration in which a cluster takes no writes. @type {Record<string, string>} */
+const CLOSURES = {
+  FENCED: "fenced",
+  STANDBY: "a standby",
+  FOLLOWING: "the target of a migration",
+  ABANDONED: "the target of an abandoned migration",
+};
 
 /** @param {{route: import("./shared/route.js").Route}} props */
 const KeysView = ({ route }) =>
@@ -53,10 +61,12 @@ function App() {
   const samples = useSamples(overview);
   const backups = useBackups(overview);
   const user = overview?.user;
+  const lastUser = useRef(user);
   const { data: tenancy } = useLoad(async () => overview && { user, ...(await api.tenancy()) }, [user], 5000);
   const found = overview ? problems(overview, samples, backups, tenancy?.user === user ? tenancy : undefined) : [];
   const view = VIEWS.find((each) => each.name === route.view);
-  const role = overview?.members.find((member) => member.id === overview.memberId)?.clusterRole ?? "PRIMARY";
+  const self = overview?.members.find((member) => member.id === overview.memberId);
+  const closure = CLOSURES[self?.clusterRole ?? ""] ?? CLOSURES[self?.migration ?? ""];
   const needsLogin = error instanceof CallError && error.needsLogin;
 
   useLayoutEffect(() => {
@@ -76,7 +86,10 @@ function App() {
     notify(undefined);
   }, [user]);
   useLayoutEffect(() => {
-    if (overview?.tenantPrefix && !location.hash) location.replace(link("keys", { prefix: overview.tenantPrefix }));
+    if (lastUser.current) dropParameters();
+    lastUser.current = user;
+    if (overview?.tenantPrefix && ["", link("keys")].includes(location.hash))
+      location.replace(link("keys", { prefix: overview.tenantPrefix }));
   }, [user]);
 
   return html`<${AppContext.Provider} value=${{ overview, open, notify }}>
@@ -108,10 +121,10 @@ function App() {
     <main class="stack" key=${user}>
       ${!dialog && html`<${Throttled} />`}
       ${
-        role !== "PRIMARY" &&
+        closure &&
         route.view !== "cluster" &&
-        html`<${Notice} level="warning" title=${`This cluster is ${role === "FENCED" ? "fenced" : "a standby"}, so it takes no writes.`}>
-        <a href=${link("cluster")}>Cluster</a> says how old its data are.
+        html`<${Notice} level="warning" title=${`This cluster is ${closure}, so it takes no writes.`}>
+        <a href=${link("cluster")}>Cluster</a> says more.
       <//>`
       }
       ${
@@ -130,7 +143,7 @@ function App() {
     </main>
     ${message && html`<div class="toast row" role="status" key=${message} onAnimationEnd=${() => notify(undefined)}>${message}<button class="plain" aria-label="Dismiss" onClick=${() => notify(undefined)}>×</button></div>`}
     ${dialog}
-    ${needsLogin && html`<${Login} />`}
+    ${needsLogin && html`<${Login} refusal=${error} />`}
   <//>`;
 }
 

@@ -44,8 +44,10 @@ export function useBackups(overview) {
 const stateOf = ({ expired, broken, silent, late }) =>
   expired ? "stopped" : broken ? "gap" : silent ? "silent" : late ? "behind" : "follows";
 
-/** @param {{backups: Backup[]}} props */
-export function Backups({ backups }) {
+/** @param {{backups: Backup[], primary: boolean}} props */
+export function Backups({ backups, primary }) {
+  if (!backups.length && !primary)
+    return html`<p class="muted">Only the primary is backed up. A backup agent at this site waits for a promotion.</p>`;
   if (!backups.length)
     return html`<p class="muted">No continuous backup follows this cluster. <code>kelvin backup run</code> starts one.</p>`;
   return html`<${Table} head=${html`<th>Backup</th><th>State</th><th class="number">Stored revision</th><th class="number">Behind</th><th class="number">Last heard of</th>`}>

@@ -136,15 +136,16 @@ function* ofMember(member, overview, samples) {
       `A backup that lags can get a gap. ${FREE_SPACE} Or enlarge the quota or the volume.`,
     );
   }
-  if (!vitals) return;
-  if (vitals.diskHangs)
+  if (vitals?.diskHangs)
     yield error(`The disk of ${name} finishes no write.`, "Check its volume, or move the member to another host.");
   if (member.shortOfSpace) {
     yield error(
-      `The disk of ${name} is full: ${size(member.freeBytes)} are left.`,
-      `${FREE_SPACE} Or enlarge the volume.`,
+      `The disk of ${name} is full${overview.root ? `: ${size(member.freeBytes)} are left` : ", so puts can be refused"}.`,
+      overview.root ? `${FREE_SPACE} Or enlarge the volume.` : "Delete keys that you do not need, and tell root.",
     );
-  } else if (vitals.storeLimitBytes > 0 && member.storeBytes > FULL_SHARE * vitals.storeLimitBytes) {
+  }
+  if (!vitals) return;
+  if (!member.shortOfSpace && vitals.storeLimitBytes > 0 && member.storeBytes > FULL_SHARE * vitals.storeLimitBytes) {
     yield warning(
       `The store of ${name} takes ${size(member.storeBytes)} of ${size(vitals.storeLimitBytes)}.`,
       `${FREE_SPACE} Or enlarge the quota or the volume.`,
@@ -233,10 +234,15 @@ const errorsFirst = (a, b) => a.level.localeCompare(b.level);
  * Errors come first.
  * @param {Overview} overview @param {Sample[]} samples @param {Backup[]} backups @param {Tenancy} [tenancy]
  */
-export const problems = (overview, samples, backups, tenancy) =>
-  [
+export function problems(overview, samples, backups, tenancy) {
+  const found = [
     ...ofCluster(overview, samples),
     ...overview.members.flatMap((member) => [...ofMember(member, overview, samples)]),
     ...backups.flatMap((backup) => [...ofBackup(backup)]),
     ...(tenancy ? ofTenants(tenancy, overview) : []),
   ].sort(errorsFirst);
+  // Another error says more, such as the figures of a full tenant.
+  return overview.writeRefusal && found[0]?.level !== "error"
+    ? [error(`This member refuses your puts: ${overview.writeRefusal}.`, "If this lasts, tell root."), ...found]
+    : found;
+}

@@ -44,8 +44,8 @@ export function ClusterView({ samples, backups, problems, outdated }) {
       ${root && html`<th class="number">Log</th><th>Disk</th><th>Certificates end</th><th>Version</th>`}`}>
       ${members.map((member) => html`<${MemberRow} key=${member.id} member=${member} />`)}
     <//>
-    ${root && html`<${Backups} backups=${backups} />`}
-    ${self?.vitals && html`<${Pools} members=${members} names=${self.vitals.pools.map((pool) => pool.name)} />`}`;
+    ${root && html`<${Backups} backups=${backups} primary=${self?.clusterRole === "PRIMARY"} />`}
+    ${root && self?.vitals && html`<${Pools} members=${members} names=${self.vitals.pools.map((pool) => pool.name)} />`}`;
 }
 
 /** @param {{samples: Sample[]}} props */

@@ -1,6 +1,6 @@
 import { diffLines } from "../lib/diff/diff/line.js";
 import { asText, hexDump } from "../shared/bytes.js";
-import { count } from "../shared/format.js";
+import { count, number } from "../shared/format.js";
 import { html, useMemo, useState } from "../shared/preact.js";
 import { Choice, loaded } from "../shared/widgets.js";
 import { useObject } from "./object.js";
@@ -10,6 +10,7 @@ import { formatOf, indentJson } from "./syntax.js";
 
 const CONTEXT_LINES = 3;
 const CHANGED_LINES = 500;
+const COMPARISON_MILLIS = 2000;
 
 /** @param {string[]} values */
 function comparable(values) {
@@ -34,15 +35,37 @@ function block({ value, added, removed }) {
   return value && html`<div class=${added ? "good" : removed ? "error" : ""}>${lines.join("\n")}</div>`;
 }
 
+/**
+ * Leaves the common beginning and end out of the comparison, whose time grows with the square of the changed lines.
+ * @param {string[]} texts
+ */
+function compare(texts) {
+  // The end of the last line is reported by itself.
+  const [old, next] = texts.map((text) => (text ? text.replace(/\n$/, "").split("\n") : []));
+  const shared = Math.min(old.length, next.length);
+  let [head, tail] = [0, 0];
+  while (head < shared && old[head] === next[head]) head++;
+  while (head + tail < shared && old.at(-1 - tail) === next.at(-1 - tail)) tail++;
+  const join = (/** @type {string[]} */ lines) => lines.map((line) => `${line}\n`).join("");
+  const [from, to] = [old, next].map((lines) => join(lines.slice(head, lines.length - tail)));
+  const middle = diffLines(from, to, { timeout: COMPARISON_MILLIS });
+  const parts = middle && [
+    { value: join(old.slice(0, head)) },
+    ...middle,
+    { value: join(old.slice(old.length - tail)) },
+  ];
+  return { parts, from, to, firstLine: head + 1 };
+}
+
 /** @param {{before: string, after: string}} props */
 const LineDiff = ({ before, after }) =>
   useMemo(() => {
     if (before === after) return html`<p class="muted">The value is ${before ? "the same" : "empty"}.</p>`;
-    const [old, next] = comparable([before, after]);
-    const parts = diffLines(old, next, { maxEditLength: CHANGED_LINES }) ?? [
-      { value: old, removed: true },
-      { value: next, added: true },
-    ];
+    const { parts, from, to, firstLine } = compare(comparable([before, after]));
+    if (!parts) {
+      return html`<p class="muted">Too many lines differ to mark them. These are both values from line ${number(firstLine)} to the last difference.</p>
+        <div class="columns"><div><h2>Before</h2><pre class="list">${from}</pre></div><div><h2>After</h2><pre class="list">${to}</pre></div></div>`;
+    }
     const lastLineEnd = before && after && before.endsWith("\n") !== after.endsWith("\n");
     return html`<pre class="diff">${parts.map(block)}</pre>
       ${lastLineEnd && html`<p class="muted">The last line ${after.endsWith("\n") ? "gets a" : "loses its"} line end.</p>`}`;

@@ -42,6 +42,30 @@ export function Editor({ name, entry }) {
   // The version that a write may replace. After a conflict, it is the one that the user was shown.
   const [base, setBase] = useState(entry);
   const conflict = base !== entry;
+  const [unanswered, setUnanswered] = useState(/** @type {api.Content[]} */ ([]));
+
+  /**
+   * Whether an attempt that got no answer has written a version.
+   * @param {api.Entry} version @param {api.Entry} [before]
+   */
+  const isOwn = ({ key, value, lease, version }, before) =>
+    version === (before?.version ?? 0) + 1 &&
+    unanswered.some((sent) => sent.key === key && sent.value === value && sent.lease === lease);
+
+  /**
+   * Returns the revision of the save; or else the version that somebody else has written.
+   * @param {api.Content} after @param {api.Entry} [before]
+   * @returns {Promise<{revision?: number, current?: api.Entry}>}
+   */
+  async function store(after, before) {
+    const revision = await commit([{ key: after.key, before, after }]);
+    if (revision) return { revision };
+    const current = await patiently(() => api.entryAt(after.key, 0));
+    if (!current || !isOwn(current, before)) return { current };
+    return current.value === after.value && current.lease === after.lease
+      ? { revision: current.revision }
+      : store(after, current);
+  }
 
   /** @param {string} format */
   function switchTo(format) {
@@ -62,25 +86,26 @@ export function Editor({ name, entry }) {
     if (mistake) throw new Error(`${mistake} Choose Text to save it as it is.`);
     const value = valueOf(draft);
     const lease = fields.ttl ? await grantLease(Number(fields.ttl)) : (base?.lease ?? "");
-    const changes = [{ key, before: base, after: { value, lease } }];
     // It may have expired already.
     const dropLease = async () => fields.ttl && revokeLease(lease).catch(() => {});
-    const revision = await commit(changes).catch(async (error) => {
-      if (!(error instanceof UnknownOutcome)) await dropLease();
+    const after = { key, value, lease };
+    const { revision, current } = await store(after, base).catch(async (error) => {
+      if (error instanceof UnknownOutcome) setUnanswered([...unanswered, after]);
+      else await dropLease();
       throw error;
     });
     if (!revision) {
       await dropLease();
-      if (!entry) throw new Error("This key exists already. Nothing was saved.");
-      const current = await patiently(() => api.entryAt(key, 0));
+      const outcome = unanswered.length ? "Your earlier attempt may have come before that." : "Nothing was saved.";
+      if (!entry) throw new Error(`This key exists already. ${outcome}`);
       setBase(current);
-      throw new Error(`Somebody else has ${current ? "changed" : "deleted"} this key. Nothing was saved.`);
+      throw new Error(`Somebody else has ${current ? "changed" : "deleted"} this key. ${outcome}`);
     }
     notify(undoable(`Saved as revision ${revision}.`, { key }, [revision]));
     go("keys", { key });
   }
 
-  return html`<${Dialog} wide title=${entry ? html`Edit <${Name} of=${name} />` : "New key"} danger=${conflict} unsaved=${draft !== first} verb=${conflict ? "Overwrite" : "Save"} action=${save}>
+  return html`<${Dialog} wide repeatable title=${entry ? html`Edit <${Name} of=${name} />` : "New key"} danger=${conflict} unsaved=${draft !== first} verb=${conflict ? "Overwrite" : "Save"} action=${save}>
     ${!entry && html`<${Field} label="Key" class="name" name="key" required defaultValue=${showKey(name)} hint=${"A slash makes a folder. \\xff stands for one byte."} />`}
     ${!entry && html`<${Field} label="Time to live, in seconds" name="ttl" type="number" min="1" max=${MAX_TTL_SECONDS} hint="The key gets a new lease, and is deleted when that ends. Without a time, it stays." />`}
     <div class="row">
@@ -90,6 +115,7 @@ export function Editor({ name, entry }) {
     <${Failure} error=${formatError} />
     <textarea aria-label="Value" rows=${conflict || !entry ? 8 : 14} spellcheck=${false} autofocus=${Boolean(entry)} value=${draft.text}
       onInput=${(/** @type {EventOf<HTMLTextAreaElement>} */ event) => setDraft({ ...draft, text: event.currentTarget.value })} />
+    ${unanswered.length > 0 && !conflict && html`<${Notice} level="warning" title="A save got no answer">You can save again. The console then finds out whether it was made.<//>`}
     ${entry?.lease && !base?.lease && html`<${Notice} level="warning" title="The key has lost its lease">If you write it now, it never expires.<//>`}
     ${conflict && html`<h2>What has changed since you began <${LeaseChange} before=${entry} after=${base} /></h2><div class="list" tabindex="0"><${Diff} before=${entry?.value} after=${base?.value} /></div>`}
   <//>`;

@@ -42,7 +42,7 @@ export function FolderView({ route: { prefix, search, from, at } }) {
     const text = prefix.slice(searched.length);
     if (search) return html`<${Search} folder=${prefix} search=${search} from=${from} at=${at} />`;
     if (name && !hasKeys)
-      return html`<${Search} key="${searches} ${searched}" folder=${searched} search=${text} from="" at=${at} />`;
+      return html`<${Search} widens key="${searches} ${searched}" folder=${searched} search=${text} from="" at=${at} />`;
     return html`
       ${text && html`<p><a href=${link("keys", { prefix: searched, search: text, at })}>Search the folders for <${Name} of=${text} /></a></p>`}
       ${

@@ -101,6 +101,7 @@ function History({ versions, more, writable, at }) {
       ${versions.slice(0, more ? -1 : undefined).map(
         (entry, i) => html`<${ChangeRow} key="${entry.revision} ${entry.version}"
         change=${{ key, before: versions[i + 1], after: entry }} action=${["delete", "create"][entry.version] ?? "update"}
+        content=${entry.version !== 1 && !versions[i + 1] && html`<p class="muted">The history no longer has the version before this one.</p>${entry.version > 0 && html`<${Value} value=${entry.value} />`}`}
         footer=${html`<div class="row">
           <a class="button" href=${link("keys", { key, at: readAt(entry) })}>Show this version</a>
           ${writable && (i > 0 || at > 0) && html`<${UndoButton} scope=${{ key }} revision=${readAt(entry)}>Restore this version<//>`}

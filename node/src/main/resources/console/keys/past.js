@@ -45,6 +45,7 @@ export function FolderHistory({ prefix, writable }) {
             ${puts > 0 && html`<span class="badge info">${count(puts, "put")}</span>`}
             ${deletions > 0 && html`<span class="badge error">${count(deletions, "deletion")}</span>`}
             <span><${Name} of=${firstKey} />${puts + deletions > 1 && ", …"}</span>
+            ${author?.explanation && html`<small class="explanation">The ${author.explanation}.</small>`}
           </div></td>
           <td class="actions">${writable && html`<${UndoButton} plain scope=${{ prefix }} revision=${firstRevision - 1}>Undo from here<//>`}</td>
         </tr>`,

@@ -54,13 +54,17 @@ const vitals = (json) => ({
   leases: number(json.leases),
 });
 
+/** A member waits 1.5 s for the others. Until this time is over, the page shows the last health. */
+const OVERVIEW_TIMEOUT_MILLIS = 4000;
+
 export async function overview() {
-  const json = await call("console/overview");
+  const json = await call("console/overview", {}, OVERVIEW_TIMEOUT_MILLIS);
   const committed = number(list(json.members).find((member) => member.id === json.leader)?.status?.commit_index);
   return {
     user: text(json.user),
     root: Boolean(json.root),
     readOnly: Boolean(json.read_only),
+    writeRefusal: text(json.write_refusal).replace(/^(etcdserver|kelvin): /, ""),
     tenantPrefix: bytes(json.tenant_prefix),
     clusterId: text(json.cluster_id),
     memberId: text(json.member_id),
@@ -264,6 +268,17 @@ const tally = (json = {}) => ({
 });
 
 /** @param {Json} json */
+const revisionSummary = (json) => ({
+  revision: number(json.revision),
+  firstRevision: number(json.first_revision),
+  timeMillis: number(json.time_millis),
+  firstKey: bytes(json.first_key),
+  author: author(json.author),
+  puts: number(json.puts),
+  deletions: number(json.deletions),
+});
+
+/** @param {Json} json */
 const usageReport = (json) => ({
   prefix: bytes(json.prefix),
   complete: !json.next,
@@ -271,15 +286,7 @@ const usageReport = (json) => ({
   total: tally(json.total),
   children: list(json.children).map(tally),
   largestKeys: list(json.largest_keys).map(tally),
-  revisions: list(json.revisions).map((each) => ({
-    revision: number(each.revision),
-    firstRevision: number(each.first_revision),
-    timeMillis: number(each.time_millis),
-    firstKey: bytes(each.first_key),
-    author: author(each.author),
-    puts: number(each.puts),
-    deletions: number(each.deletions),
-  })),
+  revisions: list(json.revisions).map(revisionSummary),
 });
 
 /** @param {string} prefix @param {{recentSeconds?: number, descend?: boolean}} options @param {(partial: Usage) => void} progress */
@@ -301,17 +308,22 @@ export const secondsLeft = async (id) => number((await call("lease/timetolive", 
 /** @param {string} id */
 export const leaseKeys = async (id) => list((await call("lease/timetolive", { ID: id, keys: true })).keys).map(bytes);
 
-/** @param {string} from */
-export async function leases(from) {
-  const json = await call("console/leases", { from });
+/** @param {string} from @param {boolean} single asks only for the lease with that ID, or for its expiry */
+export async function leases(from, single) {
+  const json = await call("console/leases", { from, single });
   const found = list(json.leases).map(async (lease) => ({
     id: text(lease.id),
     ttlSeconds: number(lease.ttl_seconds),
     leftSeconds: await secondsLeft(lease.id),
     keys: list(lease.keys).map(bytes),
     moreKeys: Boolean(lease.more_keys),
+    revocable: Boolean(lease.revocable),
   }));
-  return { leases: await Promise.all(found), next: text(json.next) };
+  return {
+    leases: await Promise.all(found),
+    next: text(json.next),
+    expiry: json.expiry ? revisionSummary(json.expiry) : undefined,
+  };
 }
 
 /** @param {"user" | "role"} kind */

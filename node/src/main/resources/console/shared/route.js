@@ -28,6 +28,11 @@ export function link(view, parameters = {}) {
   return `#/${view}${given.length ? "?" : ""}${query.toString().replaceAll("%2F", "/")}`;
 }
 
+/** Keeps only the view, so that the next user does not learn which keys the last one has looked at. */
+export function dropParameters() {
+  if (location.hash.includes("?")) location.replace(link(currentRoute().view));
+}
+
 /** @param {Parameters<typeof link>} target */
 export function go(...target) {
   location.hash = link(...target);

@@ -1,4 +1,5 @@
 // Calls the JSON gateway as the user who has logged in. No cookie is used, so no other page can act as this user.
+import { dropParameters } from "./route.js";
 
 const TOKEN = `kelvin token for ${location.pathname}`;
 const TIMEOUT_MILLIS = 30_000;
@@ -23,6 +24,7 @@ export class CallError extends Error {
     const words = text.replace(/^(etcdserver|kelvin): (mvcc: )?/, "");
     super((PLAIN_WORDS[words] ?? words).replace(/^./, (first) => first.toUpperCase()).replace(/\.?$/, "."));
     this.unanswered = code === UNAVAILABLE;
+    this.outdatedByChange = words === "revision of auth store is old";
     this.needsLogin = /user name is empty|invalid auth token|revision of auth store is old/.test(text);
     const [, requests, seconds] = /^tenant \S+ (reads|writes) too fast: .*; try again in (\d+) s$/.exec(words) ?? [];
     /** "reads" or "writes" if the request was beyond that rate of its tenant. */
@@ -38,14 +40,14 @@ export class CallError extends Error {
 let credentials;
 
 /** @param {string} path @param {object} request @param {string | null} token @returns {Promise<Json>} */
-async function post(path, request, token) {
+async function post(path, request, token, timeoutMillis = TIMEOUT_MILLIS) {
   let response, body;
   try {
     response = await fetch(`../v3/${path}`, {
       method: "POST",
       headers: token ? { Authorization: token } : {},
       body: JSON.stringify(request),
-      signal: AbortSignal.timeout(TIMEOUT_MILLIS),
+      signal: AbortSignal.timeout(timeoutMillis),
     });
     body = await response.json();
   } catch {
@@ -59,13 +61,13 @@ async function post(path, request, token) {
 /** @param {{name: string, password: string}} user */
 async function renewToken(user) {
   sessionStorage.setItem(TOKEN, (await post("auth/authenticate", user, null)).token);
+  tabs.postMessage({ token: sessionStorage.getItem(TOKEN), name: user.name });
 }
 
 /** @param {string} name @param {string} password */
 export async function logIn(name, password) {
   await renewToken({ name, password });
   credentials = { name, password };
-  tabs.postMessage({ token: sessionStorage.getItem(TOKEN) });
   changes.dispatchEvent(new Event("change"));
 }
 
@@ -75,6 +77,7 @@ export const hasToken = () => sessionStorage.getItem(TOKEN) !== null;
 function endSession() {
   credentials = undefined;
   sessionStorage.removeItem(TOKEN);
+  dropParameters();
   location.reload();
 }
 
@@ -83,22 +86,25 @@ export function logOut() {
   endSession();
 }
 
-/** A new tab gets the token from an open one. So the token is never stored beyond the life of the tabs. */
+/** All tabs have one session. A new tab gets the token from an open one, so it is never stored beyond their life. */
 const tabs = new BroadcastChannel(TOKEN);
 tabs.addEventListener("message", async ({ data }) => {
-  if (!hasToken()) {
-    if (!data.token) return;
+  if (data.token) {
+    if (data.name !== credentials?.name) credentials = undefined;
     sessionStorage.setItem(TOKEN, data.token);
     changes.dispatchEvent(new Event("change"));
+  } else if (!hasToken()) {
+    return;
   } else if (data.loggedOut) {
     endSession();
   } else if (data.asking) {
     // The token of a hidden tab may have ended. The call renews it.
-    const valid = await call("console/overview").catch(() => false);
-    if (valid) tabs.postMessage({ token: sessionStorage.getItem(TOKEN) });
+    const overview = await call("console/overview").catch(() => undefined);
+    if (overview) tabs.postMessage({ token: sessionStorage.getItem(TOKEN), name: overview.user });
   }
 });
-if (!hasToken()) tabs.postMessage({ asking: true });
+export const askOtherTabs = () => tabs.postMessage({ asking: true });
+if (!hasToken()) askOtherTabs();
 
 /** @param {CallError} refusal */
 export function waitAsAsked(refusal) {
@@ -107,10 +113,10 @@ export function waitAsAsked(refusal) {
 }
 
 /** @param {string} path @param {object} request */
-export async function call(path, request = {}) {
+export async function call(path, request = {}, timeoutMillis = TIMEOUT_MILLIS) {
   for (;;) {
     try {
-      return await callAsUser(path, request);
+      return await callAsUser(path, request, timeoutMillis);
     } catch (error) {
       if (!(error instanceof CallError && error.tooFast === "reads")) throw error;
       await waitAsAsked(error);
@@ -118,10 +124,10 @@ export async function call(path, request = {}) {
   }
 }
 
-/** @param {string} path @param {object} request */
-async function callAsUser(path, request) {
+/** @param {string} path @param {object} request @param {number} timeoutMillis */
+async function callAsUser(path, request, timeoutMillis) {
   try {
-    return await post(path, request, sessionStorage.getItem(TOKEN));
+    return await post(path, request, sessionStorage.getItem(TOKEN), timeoutMillis);
   } catch (error) {
     if (!(error instanceof CallError && error.needsLogin && credentials)) throw error;
     await renewToken(credentials).catch((refusal) => {
@@ -129,6 +135,6 @@ async function callAsUser(path, request) {
       credentials = undefined;
       throw error;
     });
-    return post(path, request, sessionStorage.getItem(TOKEN));
+    return post(path, request, sessionStorage.getItem(TOKEN), timeoutMillis);
   }
 }

@@ -166,19 +166,18 @@ export function useModal() {
 
 /**
  * A form that closes when its action has succeeded. While it works or has unsaved text, only its buttons close it.
- * @param {{title: Markup, verb?: string, action?: (fields: Record<string, string>) => unknown, danger?: boolean, wide?: boolean, unsaved?: boolean, continues?: boolean, children: Markup}} props
- * continues says that the action opens the next dialog
+ * @param {{title: Markup, verb?: string, action?: (fields: Record<string, string>) => unknown, danger?: boolean, wide?: boolean, unsaved?: boolean, continues?: boolean, repeatable?: boolean, children: Markup}} props
+ * continues says that the action opens the next dialog, and repeatable that it knows its own earlier attempts
  */
-export function Dialog({ title, verb, action, danger, wide, unsaved, continues, children }) {
+export function Dialog({ title, verb, action, danger, wide, unsaved, continues, repeatable, children }) {
   const { open } = useApp();
   const { busy, error, submit } = useSubmit(async (fields) => {
-    if (!offered) return;
     await action?.(fields);
     if (!continues) open();
   });
   // Another attempt would take the first one for the write of somebody else.
   /** @type {string | false | undefined} */
-  const offered = !(error instanceof UnknownOutcome) && verb;
+  const offered = (repeatable || !(error instanceof UnknownOutcome)) && verb;
   const dialog = useModal();
   const locked = busy || unsaved;
   useLayoutEffect(() => {
@@ -189,7 +188,7 @@ export function Dialog({ title, verb, action, danger, wide, unsaved, continues, 
   }, [locked]);
   const ignoreDoubleClick = (/** @type {MouseEvent} */ event) => event.detail > 1 && event.preventDefault();
   return html`<dialog ref=${dialog} class=${wide ? "wide" : ""} aria-labelledby="dialog-title" onClose=${() => (locked ? dialog.current?.showModal() : open())}>
-    <form class="stack" onSubmit=${submit}>
+    <form class="stack" onSubmit=${offered ? submit : (/** @type {Event} */ event) => event.preventDefault()}>
       <h2 id="dialog-title">${title}</h2>
       ${children}
       <footer class="stack">

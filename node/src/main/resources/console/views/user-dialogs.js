@@ -89,7 +89,7 @@ export const grantPermission = (name) =>
     ],
   );
 
-/** @param {string} question @param {string} path @param {object} request @param {() => Promise<unknown>} find what it removes */
+/** @param {Markup} question @param {string} path @param {object} request @param {() => Promise<unknown>} find what it removes */
 const removal = (question, path, request, find) =>
   html`<${Dialog} danger title=${question} verb="Remove" action=${() => change(path, request, async () => !(await find()))}>
     <p class="muted">Clients lose these rights at once.</p>
@@ -109,6 +109,8 @@ export const revokeRole = (name, role) =>
     (await api.rolesOf(name)).includes(role),
   );
 
-/** @param {string} role @param {{key: string, range_end: string}} range in base64 */
-export const revokePermission = (role, range) =>
-  removal(`Take this permission from ${role}?`, "role/revoke", { role, ...range }, () => permissionFor(role, range));
+/** @param {string} role @param {{key: string, range_end: string}} range in base64 @param {Markup} words */
+export const revokePermission = (role, range, words) =>
+  removal(html`Take from ${role} the permission to ${words}?`, "role/revoke", { role, ...range }, () =>
+    permissionFor(role, range),
+  );

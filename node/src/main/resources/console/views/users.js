@@ -109,7 +109,7 @@ function RoleRow({ role }) {
       ${permissions?.map(
         ({ type, key, end }) => html`<div>
         ${dialogs.ACCESS[type]} ${keysOf(key, end)}${" "}
-        <${RootButton} aria-label="Take this permission" dialog=${() => dialogs.revokePermission(role, { key: btoa(key), range_end: btoa(end) })}>×<//>
+        <${RootButton} aria-label="Take this permission" dialog=${() => dialogs.revokePermission(role, { key: btoa(key), range_end: btoa(end) }, html`${dialogs.ACCESS[type]} ${keysOf(key, end)}`)}>×<//>
       </div>`,
       )}
     </td>

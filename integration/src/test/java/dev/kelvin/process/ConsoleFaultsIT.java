@@ -28,6 +28,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.Keys;
 
 /**
@@ -250,6 +252,53 @@ class ConsoleFaultsIT {
     confirm("Save");
     browser.awaitTexts(".toast span", "Saved as revision " + (revision + 1) + ".");
     assertEquals("theirs", Kv.read(node, "raced"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, ''", "true, ''", "true, more"})
+  void aSaveWithoutAnAnswerCanBeRepeated(boolean made, String addition) {
+    var key = "repeated-" + made + addition;
+    node.kv().put(Feed.put(key, "old"));
+    var first = new CompletableFuture<BrowserProxy.Call>();
+    proxy.onWrite(
+        write -> {
+          first.complete(write);
+          write.fail();
+        });
+    open("keys?key=" + key);
+    browser.click("Edit");
+    browser.fill("textarea", "mine");
+    browser.click("Save");
+    browser.click("Stop waiting");
+    browser.awaitText("dialog [role=alert]", "The change may have been made");
+    if (made) {
+      first.join().forward();
+    }
+
+    proxy.onWrite(BrowserProxy.Call::pass);
+    browser.type("textarea", addition + Keys.chord(Keys.CONTROL, Keys.ENTER));
+
+    browser.awaitTexts("dialog");
+    var saved = node.kv().range(Kv.range(key)).getKvs(0);
+    assertEquals("mine" + addition, saved.getValue().toStringUtf8());
+    assertEquals(addition.isEmpty() ? 2 : 3, saved.getVersion());
+    browser.awaitTexts(".toast span", "Saved as revision " + saved.getModRevision() + ".");
+  }
+
+  @Test
+  void aShortcutDoesNotRepeatAWriteWhoseOutcomeIsUnknown() {
+    node.kv().put(Feed.put("copied", "value"));
+    proxy.onWrite(BrowserProxy.Call::fail);
+    open("keys?key=copied");
+    browser.click("Copy");
+    browser.fill("[name=key]", "copy");
+    browser.click("Copy");
+    browser.click("Stop waiting");
+    browser.awaitTexts("dialog button", "Close");
+    browser.type("[name=key]", Keys.chord(Keys.CONTROL, Keys.ENTER));
+    browser.type("[name=key]", "typed later");
+    browser.awaitText("dialog [role=alert]", "The change may have been made");
+    browser.awaitTexts("dialog button", "Close");
   }
 
   @Test

@@ -120,7 +120,7 @@ class ConsoleTenantsIT {
         let due;
         window.refusals = 0;
         window.fetch = async (url, request) => {
-          if (!url.endsWith("console/folder") || Date.now() >= (due ??= Date.now() + 1000)) return real(url, request);
+          if (!request.body.includes(btoa("waits/")) || Date.now() >= (due ??= Date.now() + 1000)) return real(url, request);
           window.refusals++;
           const message = "kelvin: tenant shop reads too fast: its limit is 1 B a second on each member; try again in 2 s";
           return Response.json({ code: 8, message }, { status: 429 });

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import dev.kelvin.auth.KeyRanges;
 import dev.kelvin.auth.RequestRights;
+import dev.kelvin.error.ApiError;
 import dev.kelvin.proto.care.StatusResponse;
 import dev.kelvin.proto.console.ChangedRequest;
 import dev.kelvin.proto.console.FolderRequest;
@@ -11,19 +12,23 @@ import dev.kelvin.proto.console.LeasePageRequest;
 import dev.kelvin.proto.console.OverviewRequest;
 import dev.kelvin.proto.console.OverviewResponse;
 import dev.kelvin.proto.console.UsageRequest;
+import dev.kelvin.proto.migration.MigrationPhase;
 import dev.kelvin.runtime.Node;
 import dev.kelvin.server.call.Answers;
 import dev.kelvin.server.call.Exchange;
 import dev.kelvin.store.Reader;
 import dev.kelvin.store.model.Catalog;
 import dev.kelvin.store.model.Effort;
+import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Outcome;
-import dev.kelvin.store.model.Standbys;
+import dev.kelvin.store.tenant.Account;
+import dev.kelvin.store.tenant.TenantRules;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Answers the calls of the console, each with only what its user may know. */
 @NullMarked
@@ -78,7 +83,10 @@ public final class ConsoleRequests {
                           held,
                           (catalog, rights) ->
                               catalog.leases(
-                                  request, rights.readable(), tenantName(reader, rights)))
+                                  request,
+                                  rights.readable(),
+                                  rights.writable(),
+                                  tenantName(reader, rights)))
                       .apply(reader);
           if (requests.access().rights(held.caller()).readable().equals(KeyRanges.ALL)) {
             requests.store(exchange).inPool(Effort.LONG, held, work);
@@ -159,7 +167,7 @@ public final class ConsoleRequests {
             .setUser(rights.client().user())
             .setRoot(root)
             .setReadOnly(
-                !Standbys.isPrimary(reader.journal())
+                !Journals.takesWrites(reader.journal())
                     || rights.writable().ceiling(ByteString.EMPTY) == null)
             .setClusterId(node.clusterId())
             .setMemberId(node.memberId())
@@ -168,6 +176,7 @@ public final class ConsoleRequests {
             .setCompactRevision(reader.compactRevision())
             .addAllAlarms(own.getAlarmsList());
     var tenant = reader.tenants().ofUser(rights.state(), rights.client().user());
+    overview.setWriteRefusal(writeRefusal(tenant));
     if (tenant != null) {
       overview
           .setTenantPrefix(tenant.prefix())
@@ -190,7 +199,27 @@ public final class ConsoleRequests {
     return new Outcome.Done(overview.build());
   }
 
-  /** Other users than root get what etcd's call Status tells them, too. */
+  private String writeRefusal(@Nullable Account tenant) {
+    var admission = requests.admission();
+    var refusal = admission.isUnconfirmed() ? ApiError.UNCONFIRMED : admission.admit(false, false);
+    if (refusal != null) {
+      return refusal.text();
+    }
+    if (tenant == null) {
+      return "";
+    }
+    var row = tenant.row();
+    long maxKeys = row.getTenant().getMaxKeys();
+    long maxBytes = row.getTenant().getMaxBytes();
+    // Writes fail a little before the reserve begins.
+    boolean full =
+        (maxKeys > 0 && row.getKeys() >= maxKeys)
+            || (maxBytes > 0
+                && row.getBytes() >= maxBytes - 2 * TenantRules.reserveBytes(maxBytes));
+    return full ? "the tenant %s is full".formatted(tenant.name()) : "";
+  }
+
+  /** Other users than root get what etcd's call Status tells them, and why their writes fail. */
   private static StatusResponse.Builder excerpt(StatusResponse status, boolean root) {
     var excerpt =
         StatusResponse.newBuilder()
@@ -200,14 +229,21 @@ public final class ConsoleRequests {
             .setCommitIndex(status.getCommitIndex())
             .setAppliedIndex(status.getAppliedIndex())
             .setStoreSize(status.getStoreSize())
+            .setShortOfSpace(status.getShortOfSpace())
+            .setAbstention(status.getAbstention())
             .setStandbyLagMillis(status.getStandbyLagMillis());
+    if (status.getMigration().getPhase() != MigrationPhase.NONE) {
+      excerpt.getMigrationBuilder().setPhase(status.getMigration().getPhase());
+    }
+    if (status.getVitals().getDiskHangs()) {
+      excerpt.getVitalsBuilder().setDiskHangs(true);
+    }
     excerpt.getStandbyBuilder().setRole(status.getStandby().getRole());
     if (root) {
       excerpt
           .setVersion(status.getVersion())
           .setDiskSize(status.getDiskSize())
           .setDiskFree(status.getDiskFree())
-          .setShortOfSpace(status.getShortOfSpace())
           .putAllClockOffsetsMillis(status.getClockOffsetsMillisMap())
           .addAllHolds(status.getHoldsList())
           .addAllExpiredHolds(status.getExpiredHoldsList())
@@ -215,8 +251,8 @@ public final class ConsoleRequests {
           .setHoldsSuspended(status.getHoldsSuspended())
           .setLogSize(status.getLogSize())
           .setStandby(status.getStandby())
+          .addAllOtherHistories(status.getOtherHistoriesList())
           .setDamage(status.getDamage());
-      excerpt.getMigrationBuilder().setPhase(status.getMigration().getPhase());
       if (status.hasVitals()) {
         excerpt.setVitals(status.getVitals());
       }

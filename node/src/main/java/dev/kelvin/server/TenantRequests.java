@@ -114,10 +114,13 @@ public final class TenantRequests {
   private Outcome list(Caller caller) {
     var readable = requests.access().rights(caller).readable();
     var member = node.member().orElseThrow();
+    // A standby compacts when its primary does.
     var list =
         TenantList.newBuilder()
             .setKeepsAllHistory(
-                !node.compactsAutomatically() && member.reader().compactRevision() <= 0);
+                Journals.takesWrites(member.reader().journal())
+                    && !node.compactsAutomatically()
+                    && member.reader().compactRevision() <= 0);
     for (var usage : usage(member)) {
       var prefix = new KeyPrefix(usage.getTenant().getPrefix());
       if (readable.contains(prefix.from(), prefix.end())) {

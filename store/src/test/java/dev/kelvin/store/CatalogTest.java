@@ -341,7 +341,8 @@ class CatalogTest {
         feed,
         LeasePage.class,
         catalog ->
-            catalog.leases(LeasePageRequest.newBuilder().setFrom(from).build(), readable, ""));
+            catalog.leases(
+                LeasePageRequest.newBuilder().setFrom(from).build(), readable, readable, ""));
   }
 
   @Test

@@ -10,19 +10,24 @@ import dev.kelvin.proto.console.ChangedResponse;
 import dev.kelvin.proto.console.FolderRequest;
 import dev.kelvin.proto.console.LeasePage;
 import dev.kelvin.proto.console.LeasePageRequest;
+import dev.kelvin.proto.console.RevisionSummary;
 import dev.kelvin.proto.console.UsageReport;
 import dev.kelvin.proto.console.UsageRequest;
+import dev.kelvin.proto.history.EventsRequest;
+import dev.kelvin.proto.history.EventsResponse;
 import dev.kelvin.proto.history.Mark;
 import dev.kelvin.request.KeyPrefix;
 import dev.kelvin.store.model.Catalog;
+import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Outcome;
-import dev.kelvin.store.model.Standbys;
 import dev.kelvin.store.read.Ranges;
 import dev.kelvin.store.rocks.RowFormat;
+import dev.kelvin.store.scan.AuthorRows;
 import dev.kelvin.store.scan.DatabaseSource;
 import dev.kelvin.store.scan.JournalRows;
 import dev.kelvin.store.scan.LeaseRows;
 import dev.kelvin.store.scan.RowIterator;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Lists what one state of a database has. */
@@ -50,7 +55,7 @@ public final class CatalogRows implements Catalog {
 
   @Override
   public Outcome folder(FolderRequest request, KeyRanges readable, KeyRanges permitted) {
-    var writable = Standbys.isPrimary(source.meta().journal()) ? permitted : KeyRanges.NONE;
+    var writable = Journals.takesWrites(source.meta().journal()) ? permitted : KeyRanges.NONE;
     var refusal = Ranges.refusal(source, request.getRevision());
     if (refusal != null) {
       return new Outcome.Failed(refusal);
@@ -156,15 +161,20 @@ public final class CatalogRows implements Catalog {
    * ID.
    */
   @Override
-  public Outcome leases(LeasePageRequest request, KeyRanges readable, String tenant) {
+  public Outcome leases(
+      LeasePageRequest request, KeyRanges readable, KeyRanges writable, String tenant) {
     var page = LeasePage.newBuilder();
     var attached = new LeaseRows(source);
+    boolean takesWrites = Journals.takesWrites(source.meta().journal());
     boolean all = readable.equals(KeyRanges.ALL);
     try (var rows = new RowIterator(source, RowFormat.after(RowFormat.LEASE), all)) {
       for (rows.iterator.seek(RowFormat.lease(request.getFrom()));
           rows.iterator.isValid();
           rows.iterator.next()) {
         var lease = RowFormat.lease(rows.iterator.key(), rows.iterator.value());
+        if (request.getSingle() && lease.id() != request.getFrom()) {
+          break;
+        }
         if (!all && !attached.areWithin(lease.id(), readable)) {
           continue;
         }
@@ -179,11 +189,43 @@ public final class CatalogRows implements Catalog {
         page.addLeasesBuilder()
             .setId(lease.id())
             .setTtlSeconds(lease.ttl())
+            .setRevocable(
+                takesWrites
+                    && (writable.equals(KeyRanges.ALL) || attached.areWithin(lease.id(), writable)))
             .setMoreKeys(keys.size() > LEASE_KEYS)
             .addAllKeys(keys.stream().limit(LEASE_KEYS).map(Folder::name).toList());
       }
       RowIterator.check(rows.iterator);
     }
+    if (request.getSingle() && page.getLeasesCount() == 0) {
+      expiry(request.getFrom(), readable).ifPresent(page::setExpiry);
+    }
     return new Outcome.Done(page.build());
+  }
+
+  /** As in the history of keys, whoever may read one of its keys learns why a lease has expired. */
+  private Optional<RevisionSummary> expiry(long lease, KeyRanges readable) {
+    long revision = new AuthorRows(source).revisionOfExpiry(lease);
+    var request =
+        EventsRequest.newBuilder()
+            .setRangeEnd(KeyPrefix.ZERO)
+            .setAfterRevision(revision - 1)
+            .setThroughRevision(revision);
+    if (revision == 0
+        || !(new JournalRows(source).events(request.build())
+            instanceof Outcome.Done(EventsResponse page))) {
+      return Optional.empty();
+    }
+    return page.getEventsList().stream()
+        .filter(event -> readable.contains(event.getKv().getKey()))
+        .findFirst()
+        .map(
+            event ->
+                RevisionSummary.newBuilder()
+                    .setRevision(revision)
+                    .setTimeMillis(event.getTimeMillis())
+                    .setFirstKey(Folder.name(event.getKv().getKey()))
+                    .setAuthor(event.getAuthor())
+                    .build());
   }
 }

@@ -27,5 +27,5 @@ public interface Catalog {
    *
    * @param tenant the one whose leases are listed also without keys; empty for none
    */
-  Outcome leases(LeasePageRequest request, KeyRanges readable, String tenant);
+  Outcome leases(LeasePageRequest request, KeyRanges readable, KeyRanges writable, String tenant);
 }

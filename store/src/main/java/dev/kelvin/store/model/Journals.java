@@ -39,6 +39,11 @@ public final class Journals {
     return phase == MigrationPhase.FOLLOWING || phase == MigrationPhase.ABANDONED;
   }
 
+  /** Whether clients can write: the cluster is a primary, and no target of a migration. */
+  public static boolean takesWrites(JournalStateOrBuilder state) {
+    return Standbys.isPrimary(state) && !isCopy(state);
+  }
+
   /** Returns the sequence number after which the records are kept. */
   public static long heldSequence(JournalStateOrBuilder state) {
     return state.getHoldsList().stream()

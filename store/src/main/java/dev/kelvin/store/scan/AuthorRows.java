@@ -11,6 +11,8 @@ import org.rocksdb.Slice;
 /** Finds the authors of revisions. A row names the author of all revisions up to the next row. */
 @NullMarked
 public final class AuthorRows {
+  private static final int MAX_SEARCHED_ROWS = 100_000;
+
   private final DatabaseSource source;
 
   /** The revisions whose author was found last. The end is exclusive. */
@@ -28,6 +30,24 @@ public final class AuthorRows {
     return revision < source.compact()
         ? Optional.empty()
         : ofHeld(revision).map(AuthorRows::inWords);
+  }
+
+  /** Returns the last revision in which a lease has expired; 0 if no recent row tells. */
+  public long revisionOfExpiry(long lease) {
+    try (var begin =
+            new Slice(RowFormat.numbered(RowFormat.AUTHOR, Math.max(0, source.compact())));
+        var options = new ReadOptions(source.options()).setIterateLowerBound(begin);
+        var rows = source.db().newIterator(options)) {
+      rows.seekForPrev(RowFormat.numbered(RowFormat.AUTHOR, source.revision()));
+      for (int count = 0; rows.isValid() && count < MAX_SEARCHED_ROWS; count++, rows.prev()) {
+        var found = JournalRows.parse(Author.parser(), rows.value());
+        if (found.hasExpiry() && found.getExpiry().getLease() == lease) {
+          return RowFormat.number(rows.key());
+        }
+      }
+      RowIterator.check(rows);
+      return 0;
+    }
   }
 
   private static Author inWords(Author author) {
