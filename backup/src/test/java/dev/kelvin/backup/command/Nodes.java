@@ -1,5 +1,7 @@
 package dev.kelvin.backup.command;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import com.google.protobuf.ByteString;
 import dev.kelvin.checker.process.NodeProcess;
 import dev.kelvin.checker.process.Place;
@@ -13,7 +15,9 @@ import dev.kelvin.proto.etcdserverpb.PutRequest;
 import dev.kelvin.proto.etcdserverpb.RangeRequest;
 import dev.kelvin.proto.history.VersionsRequest;
 import dev.kelvin.proto.mvccpb.KeyValue;
+import dev.kelvin.testing.Tmpfs;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +25,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,15 +35,30 @@ import java.util.stream.Stream;
 final class Nodes implements AutoCloseable {
   final List<NodeProcess> all = new ArrayList<>();
   final Client client;
+  final Map<NodeProcess, Tmpfs> volumes = new HashMap<>();
 
   /**
    * @param options of the first node
    */
   Nodes(Path parent, int count, String... options) throws IOException {
+    this(parent, count, 0, options);
+  }
+
+  /**
+   * @param volumeMib the size of a file system for each node; 0 for none
+   */
+  Nodes(Path parent, int count, int volumeMib, String... options) throws IOException {
     var directory = Files.createTempDirectory(parent, "nodes");
     for (int i = 0; i < count; i++) {
       var node = new NodeProcess(directory, "n" + i, Place.onLoopback().withHeap(256));
       all.add(node);
+      if (volumeMib > 0) {
+        try {
+          volumes.put(node, Tmpfs.mount(directory.resolve(node.name), volumeMib));
+        } catch (InterruptedException e) {
+          throw new InterruptedIOException();
+        }
+      }
       if (i == 0) {
         node.start(
                 Stream.concat(Stream.of("--bootstrap"), Stream.of(options)).toArray(String[]::new))
@@ -134,5 +155,9 @@ final class Nodes implements AutoCloseable {
   public void close() {
     client.close();
     all.forEach(NodeProcess::close);
+    for (var volume : volumes.values()) {
+      assertDoesNotThrow(volume::close);
+    }
+    volumes.clear();
   }
 }

@@ -51,6 +51,14 @@ final class Site implements AutoCloseable {
    * @param rootPassword empty for a cluster without users
    */
   Site(Backup shared, int members, String rootPassword, String... options) throws IOException {
+    this(shared, members, 0, rootPassword, options);
+  }
+
+  /**
+   * @param volumeMib as for {@link Nodes}
+   */
+  Site(Backup shared, int members, int volumeMib, String rootPassword, String... options)
+      throws IOException {
     var words = new ArrayList<>(List.of(options));
     if (!rootPassword.isEmpty()) {
       var file =
@@ -58,7 +66,7 @@ final class Site implements AutoCloseable {
       words.addAll(List.of("--root-password-file=" + file, "--bcrypt-cost=4", "--peer-open"));
       variables.put("KELVIN_USER", "root:" + rootPassword);
     }
-    nodes = new Nodes(shared.directory(), members, words.toArray(String[]::new));
+    nodes = new Nodes(shared.directory(), members, volumeMib, words.toArray(String[]::new));
     backup = new Backup(shared.directory(), shared.target(), nodes.endpoints());
     client = rootPassword.isEmpty() ? nodes.client : clientOf("root", rootPassword);
     log = Files.createTempFile(shared.directory(), "agents", ".log");
