@@ -35,6 +35,10 @@ final class EventMerges {
   static long largestBytes(List<List<Table>> levels) {
     long largest = 0;
     var upper = merged(levels.getFirst());
+    if (levels.subList(1, levels.size() - 1).stream().allMatch(List::isEmpty)) {
+      // A last level that is large enough to matter takes files only from the level above it.
+      return largestBytes(upper, List.of());
+    }
     for (var lower : levels.subList(1, levels.size())) {
       if (!lower.isEmpty()) {
         largest = Math.max(largest, largestBytes(upper, lower));

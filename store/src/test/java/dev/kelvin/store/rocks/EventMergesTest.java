@@ -23,7 +23,8 @@ class EventMergesTest {
   @Test
   void aSmallFileOfTombstonesTakesAllFilesThatItSpans() {
     var flushed = List.of(table(9, 12, 1), table(201, 210, 2));
-    assertEquals(403, EventMerges.largestBytes(List.of(flushed, List.of(), LAST)));
+    assertEquals(403, EventMerges.largestBytes(List.of(flushed, LAST, List.of())));
+    assertEquals(3, EventMerges.largestBytes(List.of(flushed, List.of(), LAST)));
     var middle = List.of(table(0, 1, 1), table(2, 20, 5), table(21, 22, 1));
     assertEquals(305, EventMerges.largestBytes(List.of(List.of(), middle, List.of(), LAST)));
   }
