@@ -209,7 +209,7 @@ public final class DataDirectory implements AutoCloseable {
 
   /** The space of the directory, within the size that the node was given. */
   public Volume volume(DiskSize size) {
-    return new Volume(path, disk(), size);
+    return new Volume(path, store(), disk(), size);
   }
 
   public Path path() {

@@ -102,17 +102,23 @@ public final class DiskSurvey {
         Math.min(
             files.inUseBytes() - heldBytes,
             files.totalBytes() - unreclaimed.bytes() + kept.bytes());
+    // Replaced files take their space until a read or a snapshot has let go of them. The loss of
+    // more history would not bring it back sooner.
+    long storeBytes =
+        measured
+            ? Math.max(files.totalBytes(), volume.storeLimitBytes() - space.usableBytes())
+            : files.totalBytes();
     long reserveBytes = reserve.bytes(files);
     var sizes =
         DiskSizes.newBuilder()
-            .setStoreBytes(files.totalBytes())
+            .setStoreBytes(storeBytes)
             .setInUseBytes(files.inUseBytes())
             .setUsedBytes(Math.max(kept.bytes(), usedBytes))
             .setHistoryBytes(kept.bytes())
             .setIndexBytes(files.deletionBytes())
             .setFreeBytes(Math.min(space.usableBytes() - reserveBytes, DiskRule.UNLIMITED_BYTES))
             .setReserveBytes(reserveBytes)
-            .setForeignBytes(Math.max(0, space.takenBytes() - files.totalBytes() - logBytes))
+            .setForeignBytes(Math.max(0, space.takenBytes() - storeBytes - logBytes))
             .setQuotaBytes(quotaBytes)
             .setCompactRevision(compactRevision)
             .setHistoryComplete(measured);

@@ -25,7 +25,7 @@ public final class Volume {
   /** After a count, the next one waits for so many times as long as that one took. */
   private static final int PAUSES = 200;
 
-  /** It does not wait if the file system has lost one of so many parts of the size meanwhile. */
+  /** It does not wait if the file system has lost or gained one of so many parts of the size meanwhile. */
   private static final int PARTS = 256;
 
   /**
@@ -37,14 +37,19 @@ public final class Volume {
   public record Space(
       long totalBytes, long usableBytes, long fileBytes, long fileSystemBytes, long takenBytes) {}
 
-  private record Count(long fileBytes, long usableOnDiskBytes, long expiryNanos) {}
+  private record Count(long fileBytes, long storeBytes, long usableOnDiskBytes, long expiryNanos) {}
 
   private final Path directory;
+  private final Path store;
   private final FileStore disk;
   private final DiskSize size;
   private volatile @Nullable Count last;
 
-  public Volume(Path directory, FileStore disk, DiskSize size) {
+  /**
+   * @param store the folder of the store, in the directory
+   */
+  public Volume(Path directory, Path store, FileStore disk, DiskSize size) {
+    this.store = directory.relativize(store);
     this.directory = directory;
     this.disk = disk;
     this.size = size;
@@ -63,34 +68,53 @@ public final class Volume {
     if (least >= total) {
       return new Space(total, usable, 0, total, taken);
     }
-    long files = fileBytes(usable, least / PARTS);
+    long files = count(usable, least / PARTS).fileBytes();
     long left = Math.clamp(limit - files, 0, usable);
     return new Space(Math.min(total, limit), left, files, total, Math.min(taken, limit - left));
   }
 
-  private long fileBytes(long usableOnDiskBytes, long toleranceBytes) throws IOException {
+  /**
+   * Returns what the folder of the store can take: its files and the usable space, at one moment.
+   * The files include those that the store has replaced, and that a read or a snapshot still has.
+   */
+  public long storeLimitBytes() throws IOException {
+    long limit = size.limit().getAsLong();
+    var count = count(disk.getUsableSpace(), Math.min(limit, disk.getTotalSpace()) / PARTS);
+    return count.storeBytes() + Math.min(limit - count.fileBytes(), count.usableOnDiskBytes());
+  }
+
+  private Count count(long usableOnDiskBytes, long toleranceBytes) throws IOException {
     var count = last;
     long began = System.nanoTime();
     if (count == null
         || began - count.expiryNanos() >= 0
-        || count.usableOnDiskBytes() - usableOnDiskBytes > toleranceBytes) {
-      var sum = new FileSum();
-      Files.walkFileTree(directory.toRealPath(), sum);
-      count = new Count(sum.bytes, usableOnDiskBytes, began + PAUSES * (System.nanoTime() - began));
+        || Math.abs(count.usableOnDiskBytes() - usableOnDiskBytes) > toleranceBytes) {
+      var root = directory.toRealPath();
+      var sum = new FileSum(root.resolve(store));
+      Files.walkFileTree(root, sum);
+      count = new Count(sum.bytes, sum.storeBytes, usableOnDiskBytes, began + PAUSES * (System.nanoTime() - began));
       last = count;
     }
-    return count.fileBytes();
+    return count;
   }
 
   /** Counts as {@code du} and the kubelet do: whole blocks, and a file with several names once. */
   private static final class FileSum extends SimpleFileVisitor<Path> {
     private final Set<Object> seen = new HashSet<>();
+    private final Path store;
     private long bytes;
+    private long storeBytes;
+
+    FileSum(Path store) {
+      this.store = store;
+    }
 
     @Override
     public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
       if (seen.add(Objects.requireNonNullElse(attributes.fileKey(), file))) {
-        bytes += Math.ceilDiv(attributes.size(), BLOCK_BYTES) * BLOCK_BYTES;
+        long blockBytes = Math.ceilDiv(attributes.size(), BLOCK_BYTES) * BLOCK_BYTES;
+        bytes += blockBytes;
+        storeBytes += file.startsWith(store) ? blockBytes : 0;
       }
       return FileVisitResult.CONTINUE;
     }
