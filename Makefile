@@ -97,7 +97,8 @@ compatibility: jdk ## upgrades a cluster of the last release to this build, and 
 
 soak: sim chaos differential fuzz test-all ## runs sim, chaos, differential, fuzz, every other test, and the long forms of some
 	$(RUN_TESTS) -pl integration,operator -am verify \
-	  -Dtest=CopiesTest,RandomNetworkTest,DurableLogTest,FullDiskTest,ModelClusterTest,PrimariesTest -Dkelvin.primaries.seeds=30000 \
+	  -Dtest=CopiesTest,RandomNetworkTest,DurableLogTest,FullDiskTest,ModelClusterTest,PrimariesTest,DiskRuleSimulationTest -Dkelvin.disk.seeds=$(SEEDS) \
+	  -Dkelvin.primaries.seeds=30000 \
 	  -Draft.seeds=$(SEEDS) -Dkelvin.log.seeds=$(SEEDS) -Dkelvin.operator.seeds=$(SEEDS) -Dkelvin.copies.seeds=100 \
 	  -Dit.test=PlannedChangesIT,BackupFaultsIT,DamagedTargetIT,BalancedBackupIT,SwitchoverIT -Dkelvin.standby.seeds=10 \
 	  -Dkelvin.gaps.seeds=50 -Dkelvin.idle.seconds=660 -Dkelvin.stops=10 -Dkelvin.outage.seconds=60 -Dkelvin.damage.seeds=1000

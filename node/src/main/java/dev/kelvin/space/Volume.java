@@ -25,7 +25,10 @@ public final class Volume {
   /** After a count, the next one waits for so many times as long as that one took. */
   private static final int PAUSES = 200;
 
-  /** It does not wait if the file system has lost or gained one of so many parts of the size meanwhile. */
+  /**
+   * It does not wait if the file system has lost or gained one of so many parts of the size
+   * meanwhile.
+   */
   private static final int PARTS = 256;
 
   /**
@@ -92,7 +95,12 @@ public final class Volume {
       var root = directory.toRealPath();
       var sum = new FileSum(root.resolve(store));
       Files.walkFileTree(root, sum);
-      count = new Count(sum.bytes, sum.storeBytes, usableOnDiskBytes, began + PAUSES * (System.nanoTime() - began));
+      count =
+          new Count(
+              sum.bytes,
+              sum.storeBytes,
+              usableOnDiskBytes,
+              began + PAUSES * (System.nanoTime() - began));
       last = count;
     }
     return count;

@@ -111,8 +111,9 @@ final class CatchUp {
     long kept = read.firstKept(watcher.next);
     if (watcher.next < kept) {
       boolean skipped = watcher.next >= read.compacted();
-      if (!(skipped || watches.resumes())
-          || !Resumption.begin(watcher, skipped ? watcher.next : 0)) {
+      // A watch that ran when the cluster skipped may have begun in the lost history.
+      boolean mayGoOn = skipped ? watcher.next == watcher.request.start() : watches.resumes();
+      if (!mayGoOn || !Resumption.begin(watcher, skipped ? watcher.next : 0)) {
         watcher.stream.compacted(watcher, read.revision(), kept);
       }
       return;

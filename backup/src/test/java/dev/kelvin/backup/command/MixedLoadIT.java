@@ -360,9 +360,9 @@ class MixedLoadIT {
       var follower =
           site.nodes.all.stream().filter(node -> !asRoot(node).leads()).findFirst().orElseThrow();
       var volume = Objects.requireNonNull(site.nodes.volumes.get(follower));
-      for (long left = volume.usable(); left > 4 * MIB; left -= 4 * MIB) {
+      for (long left = volume.usable(); left > 4 * MIB; left /= 2) {
         volume.fill(left);
-        Thread.sleep(200);
+        Thread.sleep(1500);
       }
       follower.awaitOutput("disk short");
       volume.free();

@@ -232,7 +232,8 @@ final class WatchingClient implements AutoCloseable {
   }
 
   /**
-   * Checks and forgets what the client has seen. The model must have all of that.
+   * Checks and forgets what the client has seen. The model must have all of that. A watch may end
+   * at a skip that has come since the last check.
    *
    * @param firstKnown a watch of a range that is before this revision can be refused at any time
    * @return how many watches have ended with an error
@@ -250,6 +251,7 @@ final class WatchingClient implements AutoCloseable {
       assertTrue(
           session.compacted == 0
               || model.isLost(keys, session.next)
+              || (session.checked > 0 && model.isSkipped(session.compacted - 1))
               || session.next < firstKnown
               || !model.between(keys, session.next, session.compacted - 1).isEmpty(),
           what + " was refused at " + session.next + ", and has missed nothing");
