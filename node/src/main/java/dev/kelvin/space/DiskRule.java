@@ -110,7 +110,6 @@ public final class DiskRule {
   private final Situation now;
   private final Decision last;
   private final HistorySizes history;
-
   private final DiskSizes own;
 
   /** The disk space that a quorum has. Foreign files count only down to that. */
@@ -209,9 +208,13 @@ public final class DiskRule {
     return member.getFreeBytes() + Math.clamp(belowQuorumBytes, 0, member.getForeignBytes());
   }
 
-  /** The reserve grows and shrinks by twice the index, so a free byte holds less than one. */
+  /**
+   * The reserve grows and shrinks by twice the index, so a free byte holds less than one. A store
+   * that is still small says little about the share of the index in a full one.
+   */
   private static long spaceBytes(DiskSizes member, long freeBytes) {
-    double costPerByte = 1 + 2.0 * member.getIndexBytes() / Math.max(1, member.getInUseBytes());
+    double costPerByte =
+        1 + 2.0 * member.getIndexBytes() / Math.max(1, Math.max(member.getInUseBytes(), freeBytes));
     return Math.min(
         member.getQuotaBytes(), member.getStoreBytes() + (long) (freeBytes / costPerByte));
   }

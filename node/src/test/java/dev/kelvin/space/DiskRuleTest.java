@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kelvin.proto.report.DiskSizes;
 import dev.kelvin.space.DiskRule.Decision;
 import dev.kelvin.space.DiskRule.Situation;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -83,6 +84,18 @@ class DiskRuleTest {
 
     assertTrue(model.leader().decision.refusesWrites());
     assertEquals(List.of(), model.compactions);
+  }
+
+  @Test
+  void aNewMemberWithAnEmptyStoreCostsNoHistory() {
+    var model = new ModelDisks(GIB, GIB, GIB);
+    write(model, 10 * MIB, false);
+    write(model, 500 * MIB, true);
+    model.put(MIB, MIB);
+    var sizes = new ArrayList<>(model.sizes());
+    sizes.add(store(4096, model.leader().spaceBytes()).setIndexBytes(4096).setVoter(false).build());
+
+    assertEquals(0, DiskRule.decide(model.situation(0, sizes), Decision.ROOMY).compaction());
   }
 
   @Test

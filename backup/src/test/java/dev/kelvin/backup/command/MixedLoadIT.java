@@ -420,7 +420,6 @@ class MixedLoadIT {
       if (random.nextBoolean()) {
         List.of("app/0", "quiet/0", "last").forEach(key -> writer.put(key, 10));
       }
-      members = members.stream().filter(member -> !site.nodes.all.contains(member)).toList();
       site.close();
       watchers.forEach(watcher -> refusedWatches += watcher.check(model, firstKnown));
     }

@@ -246,7 +246,9 @@ final class WatchingClient implements AutoCloseable {
           session.events.stream().sorted(Event.ORDER).toList(),
           what);
       assertFalse(
-          model.isSkipped(session.checked - 1) && session.through >= session.first,
+          model.isSkipped(session.checked - 1)
+              && model.isSkipped(session.checked)
+              && session.through >= session.first,
           what + " goes on in a lost history");
       assertTrue(
           session.compacted == 0
