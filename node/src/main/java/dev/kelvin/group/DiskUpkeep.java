@@ -16,6 +16,7 @@ import dev.kelvin.space.DiskSurvey;
 import dev.kelvin.space.Volume;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.command.CommandKind;
+import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Member;
 import dev.kelvin.store.model.Standbys;
 import dev.kelvin.task.PeriodicTask;
@@ -135,13 +136,19 @@ final class DiskUpkeep implements AutoCloseable {
   DiskSpaceMonitor.Verdict step() throws IOException {
     var now = measure();
     var next = DiskRule.decide(now, decision);
+    long pinnedRevision = now.history().pinnedRevision();
+    if (next.refusesWrites() && !decision.refusesWrites() && pinnedRevision < Long.MAX_VALUE) {
+      LOG.warnf(
+          "an undo or an import keeps the history from revision %d on, also from compactions. Repeat it to its end, or wait for %d minutes after its stop",
+          pinnedRevision, Journals.UNDO_PIN_MILLIS / 60_000);
+    }
     situation = now;
     decision = next;
     store.files().inlineValues(next.inlinesValues());
     store.holdHistory(next.keepsHolds());
     defragmentation.look(next.defragments());
     if (next.compaction() > 0 && replica.status().role() == RaftStatus.Role.LEADER) {
-      compact(next.compaction(), now.own());
+      compact(next.compaction(), now.own(), next.spaceBytes());
     }
     return new DiskSpaceMonitor.Verdict(now.own(), next);
   }
@@ -178,7 +185,7 @@ final class DiskUpkeep implements AutoCloseable {
         fullLogBytes);
   }
 
-  private void compact(long revision, DiskSizes before) {
+  private void compact(long revision, DiskSizes before, long spaceBytes) {
     if (!compacting.isDone() || revision <= store.compactRevision()) {
       return;
     }
@@ -189,10 +196,8 @@ final class DiskUpkeep implements AutoCloseable {
                 refusal -> {
                   if (refusal.isEmpty()) {
                     LOG.infof(
-                        "compacted up to revision %d to make room: the history took %d MiB, and %d MiB were free. A larger disk keeps more of it, and --auto-compaction-retention 0 keeps all",
-                        revision,
-                        before.getHistoryBytes() >> 20,
-                        Math.max(0, before.getFreeBytes()) >> 20);
+                        "compacted up to revision %d to make room: the history took %d of the %d MiB that a store can take. A larger disk keeps more of it, and --auto-compaction-retention 0 keeps all",
+                        revision, before.getHistoryBytes() >> 20, spaceBytes >> 20);
                   }
                 });
   }

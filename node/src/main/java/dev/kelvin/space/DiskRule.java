@@ -235,10 +235,13 @@ public final class DiskRule {
       long lackBytes = roomBytes / OLD_PARTS - freeBytes;
       return choose(old, lackBytes, lackBytes + roomBytes / OLD_PARTS);
     }
+    // If writes keep waiting, the space that was expected has not come.
+    boolean starved = now.nowMillis() - WAIT_MILLIS / 2 >= last.waitingSinceMillis();
     var overtaken =
         lastAllowed(
             point ->
-                point.revision() <= old.revision()
+                starved
+                    || point.revision() <= old.revision()
                     || history.writtenBytesAfter(point) >= freeBytes);
     long lackBytes = roomBytes / RECENT_PARTS - freeBytes;
     return choose(overtaken, lackBytes, lackBytes + roomBytes / RECENT_PARTS);

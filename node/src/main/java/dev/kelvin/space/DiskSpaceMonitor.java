@@ -97,7 +97,11 @@ public final class DiskSpaceMonitor implements AutoCloseable {
           mib(bytes), where, mib(reserve));
     } else {
       LOG.infof(
-          "disk has space again: %s usable in %s, reserve %s", mib(bytes), where, mib(reserve));
+          "disk has space again: %s usable in %s, reserve %s%s",
+          mib(bytes),
+          where,
+          mib(reserve),
+          bytes < reserve ? "; history gives way to the next writes" : "");
     }
   }
 

@@ -5,6 +5,7 @@ import dev.kelvin.proto.report.DiskSizes;
 import dev.kelvin.store.Store;
 import dev.kelvin.store.model.Journals;
 import dev.kelvin.store.model.Outcome;
+import dev.kelvin.store.rocks.StoreSizes;
 import java.io.IOException;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -16,6 +17,9 @@ public final class DiskSurvey {
   private static final int STEP_PARTS = 256;
 
   private static final long MAX_READ_BYTES = 8 << 20;
+
+  /** The reserve grows for a merge of events only if that stays due for so long. */
+  private static final long MERGE_MILLIS = 3000;
 
   /** The sizes that the other members get, and what only this one needs. */
   public record Result(DiskSizes.Builder sizes, DiskRule.History history) {}
@@ -31,6 +35,8 @@ public final class DiskSurvey {
 
   private volatile boolean complete;
   private volatile long oldRevision;
+  private long eventMergeBytes = Long.MAX_VALUE;
+  private long eventMergeMillis;
   private long heldRevision;
   private long holdMovedMillis;
 
@@ -86,11 +92,27 @@ public final class DiskSurvey {
     complete = false;
   }
 
+  /** A large merge that is under way has found its room, and is soon over. */
+  private StoreSizes withLastingMerge(StoreSizes files, long nowMillis) {
+    long eventBytes = files.mergeBytes() - files.deletionBytes();
+    if (eventBytes <= eventMergeBytes || nowMillis - eventMergeMillis >= MERGE_MILLIS) {
+      eventMergeBytes = eventBytes;
+      eventMergeMillis = nowMillis;
+    }
+    return new StoreSizes(
+        files.totalBytes(),
+        files.inUseBytes(),
+        files.deletionBytes() + eventMergeBytes,
+        files.deletionBytes(),
+        files.unflushedBytes());
+  }
+
   /** Asks the disk, which can hang. For one thread. */
   public Result measure(long nowMillis, long logBytes) throws IOException {
     // In this order, space that comes back meanwhile counts twice, and costs no history.
     boolean measured = complete;
-    var unreclaimed = history.after(reclaimedRevision.getAsLong());
+    long reclaimed = reclaimedRevision.getAsLong();
+    var unreclaimed = history.after(reclaimed);
     var unremoved = unreclaimed.after(store.physicallyCompacted());
     long compactRevision = store.files().removableRevision();
     var kept = unremoved.after(compactRevision);
@@ -99,16 +121,18 @@ public final class DiskSurvey {
     long heldBytes = unremoved.bytes() - kept.bytes();
     // The rows of removed versions count as in use until their files are rewritten.
     long usedBytes =
-        Math.min(
-            files.inUseBytes() - heldBytes,
-            files.totalBytes() - unreclaimed.bytes() + kept.bytes());
+        reclaimed >= compactRevision
+            ? files.totalBytes()
+            : Math.min(
+                files.inUseBytes() - heldBytes,
+                files.totalBytes() - unreclaimed.bytes() + kept.bytes());
     // Replaced files take their space until a read or a snapshot has let go of them. The loss of
     // more history would not bring it back sooner.
     long storeBytes =
         measured
             ? Math.max(files.totalBytes(), volume.storeLimitBytes() - space.usableBytes())
             : files.totalBytes();
-    long reserveBytes = reserve.bytes(files);
+    long reserveBytes = reserve.bytes(withLastingMerge(files, nowMillis));
     var sizes =
         DiskSizes.newBuilder()
             .setStoreBytes(storeBytes)

@@ -77,7 +77,7 @@ public final class Volume {
   }
 
   /**
-   * Returns what the folder of the store can take: its files and the usable space, at one moment.
+   * Returns what the tables of the store can take: their files and the usable space, at one moment.
    * The files include those that the store has replaced, and that a read or a snapshot still has.
    */
   public long storeLimitBytes() throws IOException {
@@ -122,7 +122,7 @@ public final class Volume {
       if (seen.add(Objects.requireNonNullElse(attributes.fileKey(), file))) {
         long blockBytes = Math.ceilDiv(attributes.size(), BLOCK_BYTES) * BLOCK_BYTES;
         bytes += blockBytes;
-        storeBytes += file.startsWith(store) ? blockBytes : 0;
+        storeBytes += file.startsWith(store) && file.toString().endsWith(".sst") ? blockBytes : 0;
       }
       return FileVisitResult.CONTINUE;
     }

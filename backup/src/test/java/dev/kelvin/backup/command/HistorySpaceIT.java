@@ -97,6 +97,20 @@ class HistorySpaceIT {
   }
 
   @Test
+  void liveDataThatNearlyFillTheVolumeAreOverwrittenWithoutARefusal() {
+    try (var node = node().start("--bootstrap", VOLUME).awaitReady()) {
+      var value = new byte[VALUE_BYTES];
+      long keys = VOLUME_BYTES * 9 / 16 / VALUE_BYTES;
+      for (int i = 0; i < 3 * keys; i++) {
+        random.nextBytes(value);
+        var put = Nodes.putRequest("live/" + i % keys, "").setValue(ByteString.copyFrom(value));
+        node.kv().put(put.build());
+      }
+      assertFalse(node.output().contains("disk short"), node::output);
+    }
+  }
+
+  @Test
   void liveDataFillTheVolumeAndTheirDeletionFreesIt() {
     try (var node = node().start("--bootstrap", VOLUME).awaitReady()) {
       var value = new byte[VALUE_BYTES];

@@ -162,7 +162,7 @@ class MixedLoadIT {
       writer.putAll("wide/%05d/with-a-name-of-ordinary-length", 12_000, 1);
       // The values and their copies just fit into a volume together.
       writer.putAll(
-          "bulk/%04d", (int) (SPACE_BYTES * random.nextDouble(0.36, 0.42) / 100_000), 100_000);
+          "bulk/%04d", (int) (SPACE_BYTES * random.nextDouble(0.43, 0.45) / 100_000), 100_000);
     }
 
     void addStandby() throws IOException {

@@ -182,7 +182,10 @@ public record Undo(
     }
   }
 
-  /** The same user finds the pin again with the same keys and source, at any member. */
+  /**
+   * The same user finds the pin again with the same keys and source, at any member. An import that
+   * is begun again takes over the pin of the one before.
+   */
   private UndoPin pin(Reader reader, long previewRevision, long nowMillis) {
     var user = access.user(caller);
     var tenant = reader.tenants().ofUser(access.state(), user);
@@ -190,7 +193,7 @@ public record Undo(
         UndoRequest.newBuilder()
             .setPrefix(request.getPrefix())
             .addAllKeys(request.getKeysList())
-            .setSourceRevision(oldestRevision(previewRevision));
+            .setSourceRevision(request.hasFile() ? 0 : oldestRevision(previewRevision));
     var sha = Hashing.sha256();
     var id = sha.newHasher().putBytes(identity.build().toByteArray()).putString(user, UTF_8);
     var owner = tenant == null ? "user " + user : "tenant " + tenant.name();

@@ -125,7 +125,8 @@ public final class JournalRows implements Past {
       return new Outcome.Failed(ApiError.OLD_FORMAT);
     }
     Mark found = null;
-    long first = Math.max(0, meta.compact());
+    // An undo that has stopped is continued with its time.
+    long first = Math.max(0, Math.min(meta.compact(), Journals.undoRevision(meta.journal())));
     for (long low = first, high = meta.revision(); low <= high; ) {
       long middle = (low + high) >>> 1;
       var mark = markFrom(middle);
