@@ -66,6 +66,9 @@ final class RandomHistory {
   private long revision = 1;
   private long compactRevision;
 
+  /** The revisions before it may be skipped ones, which a compaction does not take literally. */
+  private long skipEnd;
+
   RandomHistory(Random random, Site primary) {
     this.random = random;
     primary.succeeded(primary.kelvin("user", "add", "alice:secret"));
@@ -102,6 +105,7 @@ final class RandomHistory {
     tenants.clear();
     tenants.addAll(state.tenants());
     revision = bumpedRevision;
+    skipEnd = bumpedRevision;
     compactRevision = state.compactRevision();
     remember();
   }
@@ -160,7 +164,7 @@ final class RandomHistory {
       }
       case 6 -> {
         if (revision > compactRevision) {
-          compactRevision = random.nextLong(compactRevision, revision) + 1;
+          compactRevision = Math.max(skipEnd, random.nextLong(compactRevision, revision) + 1);
           client.call(
               Method.COMPACT,
               CompactionRequest.newBuilder()

@@ -301,8 +301,9 @@ class StandbyIT {
             opened.succeeded(failover).contains("revision " + revision + " of "), failover.out());
         assertTrue(failover.err().contains("not fenced yet"), failover.err());
         long bumped = opened.put("key", "last");
+        // This client has seen the write that was lost.
         opened.failed(
-            opened.kelvin("watch", "key", "--rev", Long.toString(revision + 1)), "compacted");
+            opened.kelvin("watch", "key", "--rev", Long.toString(revision + 2)), "compacted");
         opened.startWriter();
         s3.startAgain();
         others.getLast().awaitRevision(bumped);
