@@ -2711,7 +2711,9 @@ spec:
                       last one that it has heard of from etcd.
                     type: integer
                   phase:
-                    description: Starting, Following, CuttingOver, Done, Abandoned,
+                    description: Starting, Following, Failing while the task that
+                      follows etcd fails, CuttingOver, CreatingUsers, and Done when
+                      clients can log in and write. Otherwise Abandoning, Abandoned,
                       or Stopped if fromEtcd was removed too early.
                     type: string
                 type: object

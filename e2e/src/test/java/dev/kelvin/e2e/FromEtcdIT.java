@@ -83,6 +83,7 @@ class FromEtcdIT {
   @Test
   void aClusterFollowsEtcdUntilACutoverSucceeds() {
     LIVE.awaitSaid("Degraded", "MigrationFails", "no Secret etcd");
+    assertEquals("Failing", LIVE.field("migration.phase"));
     SCENARIO.secret("etcd", "{username: root, password: old}");
     LIVE.awaitSaid("Ready", "Migrating", "follows etcd");
     LIVE.awaitField("migration.lagRevisions", "0");
@@ -98,6 +99,8 @@ class FromEtcdIT {
     assertEquals("", SCENARIO.kubectl("get jobs -o name"), "the cutover is not repeated");
 
     edit("\"cutover\": 2");
+    LIVE.awaitField("migration.phase", "Done");
+    assertEquals(0, LIVE.kelvin("root:" + LIVE.rootPassword(), "get app/k").exit());
     LIVE.awaitSettled(1);
     assertEquals("Done", LIVE.field("migration.phase"));
     assertSays("corrupt", etcd.attempt(LOGIN + APP + " put app/k late"));

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record MigrationStatus(
     @JsonPropertyDescription(
-            "Starting, Following, CuttingOver, Done, Abandoned, or Stopped if fromEtcd was removed too early.")
+            "Starting, Following, Failing while the task that follows etcd fails, CuttingOver, CreatingUsers, and Done when clients can log in and write. Otherwise Abandoning, Abandoned, or Stopped if fromEtcd was removed too early.")
         String phase,
     @JsonPropertyDescription(
             "Number of revisions that the cluster is behind the last one that it has heard of from etcd.")

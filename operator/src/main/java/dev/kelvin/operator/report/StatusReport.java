@@ -91,7 +91,7 @@ public final class StatusReport {
         facts.tls().wanted() == Mode.OFF
             ? null
             : facts.tls().issued().map(c -> c.end().toString()).orElse(null),
-        MigrationReport.of(facts.tasks(), leader.map(NodeStatus::migration), last.migration()),
+        MigrationReport.of(facts, leader.map(NodeStatus::migration), last.migration()),
         role == null || role.equals(Standby.Role.PRIMARY.word())
             ? BackupReport.of(
                 facts.tasks(), last.backup(), decision.holds(Condition.Type.HIBERNATED), now)
