@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A KvCluster as it was read.
@@ -47,6 +48,13 @@ record Cluster(Kubectl kubectl, Tree resource) {
 
   void patchSpec(String json) {
     kubectl.run("patch", TYPE, name(), "--type=merge", "--patch={\"spec\":" + json + "}");
+  }
+
+  /** Sets an annotation, or removes it if the value is null. Returns the cluster afterwards. */
+  Cluster annotate(String key, @Nullable String value) {
+    kubectl.run(
+        "annotate", TYPE, name(), value == null ? key + "-" : key + "=" + value, "--overwrite");
+    return reread();
   }
 
   String name() {
@@ -108,6 +116,17 @@ record Cluster(Kubectl kubectl, Tree resource) {
 
   boolean is(String condition) {
     return isObserved() && resource.condition(condition).is("status");
+  }
+
+  /** Whether the operator cannot tell if the cluster serves, or no operator is there. */
+  boolean isHealthUnknown() {
+    return isStale() || resource.condition("Available").text("status").equals("Unknown");
+  }
+
+  long voters() {
+    return resource.list("status.members").stream()
+        .filter(member -> !member.text("role").equals("Learner"))
+        .count();
   }
 
   /** A condition in words. */

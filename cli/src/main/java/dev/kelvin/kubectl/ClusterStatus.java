@@ -48,7 +48,8 @@ record ClusterStatus(
       var condition = resource.condition(type);
       var message = condition.text("message");
       var bad = type.equals("Available") || type.equals("Ready") ? "False" : "True";
-      if (condition.text("status").equals(bad)
+      boolean unknown = type.equals("Available") && condition.text("status").equals("Unknown");
+      if ((unknown || condition.text("status").equals(bad))
           && !(hibernated && type.equals("Available"))
           && problems.stream().noneMatch(known -> known.message().contains(message))) {
         problems.add(new Problem(condition.text("reason"), message));

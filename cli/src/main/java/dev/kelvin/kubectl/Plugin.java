@@ -117,6 +117,13 @@ public final class Plugin {
                     "Replaces the pods one at a time, and waits for the last one.")
                 .with(Wait.TIMEOUT),
             Command.of(
+                    "replace",
+                    "POD",
+                    bound.apply(ReplaceCommand::run),
+                    "Gives a pod a new member on a new volume, and waits for it.",
+                    "A spare member joins first, so the cluster never lacks a voter.")
+                .with(ReplaceCommand.CANCEL, ReplaceCommand.FORCE, Wait.TIMEOUT),
+            Command.of(
                     "switchover",
                     "CLUSTER",
                     bound.apply(SwitchCommands::switchOver),

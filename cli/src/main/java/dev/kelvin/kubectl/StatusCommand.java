@@ -35,11 +35,21 @@ final class StatusCommand {
         .problems()
         .forEach(
             problem -> text.append("  %s: %s\n".formatted(problem.reason(), problem.message())));
-    boolean stale = cluster.isStale();
-    text.append("\n").append(facts(cluster, stale));
-    return cluster.is("Hibernated")
-        ? text.toString()
-        : text + "\n" + members(cluster.resource(), status, stale);
+    text.append("\n").append(facts(cluster));
+    if (cluster.is("Hibernated")) {
+      return text.toString();
+    }
+    text.append("\n").append(members(cluster, status));
+    return isRemembered(cluster) ? text + "These are the last known members.\n" : text.toString();
+  }
+
+  /** Whether the status has members that no leader confirms now. */
+  private static boolean isRemembered(Cluster cluster) {
+    var members = cluster.resource().list("status.members");
+    return !members.isEmpty()
+        && (cluster.isHealthUnknown()
+            || (!cluster.resource().condition("Available").is("status")
+                && members.stream().noneMatch(member -> member.is("healthy"))));
   }
 
   private static String verdict(Cluster cluster, ClusterStatus status) {
@@ -56,21 +66,24 @@ final class StatusCommand {
     return switch (cluster.resource().condition("Available").text("status")) {
       case "True" -> "serves, but is not ready";
       case "False" -> "does not serve";
+      case "Unknown" -> "may serve, but the operator cannot tell";
       default -> "is not ready";
     };
   }
 
-  private static Table facts(Cluster read, boolean stale) {
+  private static Table facts(Cluster read) {
     var cluster = read.resource();
     var status = cluster.at("status");
     var storage = cluster.at("spec.storage");
     var table =
         new Table(
                 "Members:",
-                stale
+                read.isHealthUnknown()
                     ? UNKNOWN
                     : "%d of %d are healthy"
-                        .formatted(status.number("readyReplicas"), cluster.number("spec.replicas")))
+                        .formatted(
+                            status.number("readyReplicas"),
+                            Math.max(cluster.number("spec.replicas"), read.voters())))
             .row("Cluster ID:", cell(status.text("clusterId")))
             .row(
                 "Storage:",
@@ -105,7 +118,7 @@ final class StatusCommand {
     table.row(
         "Backup:",
         cluster.has("spec.backup")
-            ? (stale ? UNKNOWN : backupState(cluster)) + ", " + cell(target)
+            ? (read.isStale() ? UNKNOWN : backupState(cluster)) + ", " + cell(target)
             : "none");
     if (backup.has("restorableTo")) {
       table.row(
@@ -156,33 +169,34 @@ final class StatusCommand {
   }
 
   /** A member can lack its pod, and a pod need not be a member. */
-  private static Table members(Tree cluster, ClusterStatus status, boolean stale) {
+  private static Table members(Cluster cluster, ClusterStatus status) {
     var table =
         new Table(
             "POD", "MEMBER", "ROLE", "HEALTHY", "LAG", "VERSION", "STATE", "RESTARTS", "NODE");
     var pods = new LinkedHashMap<String, ClusterStatus.PodStatus>();
     status.pods().forEach(pod -> pods.put(pod.name(), pod));
-    for (var member : cluster.list("status.members")) {
+    for (var member : cluster.resource().list("status.members")) {
       var name = member.text("pod");
       table.row(
           row(
               member,
               Objects.requireNonNullElse(
                   pods.remove(name), new ClusterStatus.PodStatus(name, "NoPod", 0, "")),
-              stale));
+              cluster));
     }
-    pods.values().forEach(pod -> table.row(row(Tree.of(Map.of()), pod, stale)));
+    pods.values().forEach(pod -> table.row(row(Tree.of(Map.of()), pod, cluster)));
     return table;
   }
 
-  private static String[] row(Tree member, ClusterStatus.PodStatus pod, boolean stale) {
+  private static String[] row(Tree member, ClusterStatus.PodStatus pod, Cluster cluster) {
+    boolean remembered = isRemembered(cluster);
     var healthy = member.is("healthy") ? "yes" : "no";
     return Stream.of(
             pod.name(),
             member.text("id"),
-            member.text("role"),
-            stale ? UNKNOWN : healthy,
-            member.text("lag"),
+            remembered && member.text("role").equals("Leader") ? "was Leader" : member.text("role"),
+            cluster.isHealthUnknown() ? UNKNOWN : healthy,
+            remembered ? "" : member.text("lag"),
             member.text("version"),
             pod.state(),
             Long.toString(pod.restarts()),

@@ -9,6 +9,7 @@ import dev.kelvin.commandline.Option;
 import dev.kelvin.commandline.UsageException;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
@@ -25,6 +26,9 @@ final class SwitchCommands {
   static final Option TO_CLUSTER =
       Option.value("--to-cluster", "NAME", "The standby. Default: the same name.");
   static final Option YES = Option.flag("--yes", "Does not ask.");
+
+  private static final Set<String> USERS_PENDING =
+      Set.of("UsersUnknown", "LoginRefused", "PasswordMissing");
 
   private SwitchCommands() {}
 
@@ -131,14 +135,28 @@ final class SwitchCommands {
       throws IOException {
     var opened = await(standby, wait, SwitchCommands::isPrimary);
     session.say(where(opened) + " takes writes");
-    // Until then, some users can still have the passwords of the other site.
-    var ready = await(opened, wait, now -> now.is("Ready") || now.is("Degraded"));
+    var ready = await(opened, wait, SwitchCommands::admitsClients);
+    if (!ready.is("Ready")) {
+      session.say(where(ready) + " is degraded: " + ready.explain("Degraded"));
+    }
     session.println(
         session.json()
             ? ready.resource().toString()
             : "%s is the primary. Point the clients to it, and %s."
                 .formatted(where(ready), advice));
     return Exit.OK;
+  }
+
+  /**
+   * A new primary has the passwords of the other site until the operator has set its own. One that
+   * is degraded, such as by its backup, never gets ready, so the operator must have no step left.
+   */
+  private static boolean admitsClients(Cluster cluster) {
+    return cluster.is("Ready")
+        || (cluster.is("Available")
+            && cluster.is("Degraded")
+            && !cluster.is("Progressing")
+            && !USERS_PENDING.contains(cluster.resource().condition("Progressing").text("reason")));
   }
 
   private static Cluster await(Cluster cluster, Wait wait, Predicate<Cluster> done) {

@@ -33,6 +33,11 @@ class PluginTest {
   private static final String BACKUP = "backup: {target: {url: 's3://b/demo'}}";
   private static final String READY =
       "conditions: [{type: Ready, status: 'True'}, {type: Available, status: 'True'}]";
+  private static final String REPLACING =
+      "operation: {kind: Replace}, conditions: [{type: Progressing, status: 'True', message: '%s'}]";
+  private static final String NO_FREE_NODE =
+      "operation: {kind: Replace}, conditions: [{type: Available, status: 'True'}, {type: Stalled, status: 'True', reason: NoFreeNode, message: 'all have a member'}]";
+  private static final String WITHDRAWAL = "annotate demo kelvin.dev/replace-";
 
   @TempDir Path dir;
   private String kubectl;
@@ -158,6 +163,31 @@ class PluginTest {
   }
 
   @Test
+  void anOperatorThatGetsNoAnswerDoesNotCallTheMembersUnhealthy() throws IOException {
+    var status =
+        "members: [{pod: demo-0, id: a0, role: Leader, healthy: false, lag: 4711}], conditions: [{type: Available, status: %s, reason: %s, message: 'no answer'}]";
+    answer(DEMO, cluster("demo", BACKUP, status.formatted("Unknown", "MembersUnreachable")));
+    run(1, "status demo");
+    assertHas(
+        out, "may serve", "MembersUnreachable: no answer", "was Leader", "last known members");
+    assertTrue(out.matches("(?s).*Members: +unknown.*was Leader +unknown +- .*"), out);
+
+    answer(DEMO, cluster("demo", BACKUP, status.formatted("'False'", "QuorumLost")));
+    run(1, "status demo");
+    assertHas(out, "does not serve", "0 of 1 are healthy", "last known members");
+    assertTrue(out.matches("(?s).*was Leader +no +- .*"), out);
+  }
+
+  @Test
+  void aSpareCountsAsAMember() throws IOException {
+    var members = ", readyReplicas: 2, members: [{role: Leader}, {role: Follower}]";
+    answer(DEMO, cluster("demo", BACKUP, READY + members));
+    run(0, "status demo");
+    assertHas(out, "2 of 2 are healthy");
+    assertFalse(out.contains("last known"), out);
+  }
+
+  @Test
   void aBackupWithoutASnapshotIsNotCalledHealthy() throws IOException {
     answer(DEMO, cluster("demo", BACKUP, READY + ", backup: {healthy: true}"));
     run(0, "status demo");
@@ -181,6 +211,14 @@ class PluginTest {
           backup demo | hibernate: true, backup: {} | 1 | set spec.hibernate to false
           ctl demo -- get k | hibernate: true | 1 | set spec.hibernate to false
       restart demo | storage: {ephemeral: Disk} | 1 | would end with its only pod
+      replace demo | | 2 | such as demo-0
+      replace other-0 | | 3 | has no KvCluster other
+      replace demo-1 | | 1 | are demo-0 to demo-0
+      replace demo-0 | | 1 | demo-0 has no member
+      replace demo-0 | paused: true | 1 | is paused
+      replace demo-0 --force | hibernate: true | 1 | set spec.hibernate to false
+      replace demo-0 --cancel | | 1 | nobody has asked
+      replace demo-0 --cancel --force | | 2 | either --cancel or --force
       restore copy | | 2 | --from CLUSTER
       restore demo --from demo | | 1 | demo exists
       restore earlier --from demo | | 1 | data in data-earlier-2
@@ -220,6 +258,163 @@ class PluginTest {
     run(1, "restart demo --timeout 1ms");
     answer("get pods.next", pods("new", "True"));
     run(0, "restart demo");
+  }
+
+  /** Three healthy members, of which demo-1 has this ID. */
+  private static String three(String request, String id, String status) {
+    return """
+        {metadata: {name: demo, namespace: shop, generation: 1, annotations: {%s}}, spec: {replicas: 3},
+         status: {observedGeneration: 1, confirmedAt: '%s', %s, members: [{pod: demo-0, id: a0, healthy: true},
+           {pod: demo-1, id: %s, healthy: true}, {pod: demo-2, id: a2, role: Follower, healthy: true}]}}
+        """
+        .formatted(
+            request.isEmpty() ? "" : "'kelvin.dev/replace': " + request, Instant.now(), status, id);
+  }
+
+  /** Two ready pods beside demo-1. */
+  private static String threePods(String metadata, String ready) {
+    var pod = "{metadata: {name: demo-%d, %s}, status: {conditions: [{type: Ready, status: %s}]}}";
+    return "{items: [%s, %s, %s]}"
+        .formatted(
+            pod.formatted(0, "uid: u0", "True"),
+            pod.formatted(1, metadata, ready),
+            pod.formatted(2, "uid: u2", "True"));
+  }
+
+  private void answers(String request, String... texts) throws IOException {
+    for (int i = 0; i < texts.length; i++) {
+      answer(request + ".next".repeat(i), texts[i]);
+    }
+  }
+
+  private List<String> changes() throws IOException {
+    return read("calls")
+        .lines()
+        .filter(call -> !call.matches("(get|config) .*"))
+        .map(call -> call.replaceAll(" (kvclusters.kelvin.dev|--(?!force=true)\\S+)", ""))
+        .toList();
+  }
+
+  @Test
+  void replaceAsksTheOperatorAndWaitsUntilTheSpareIsGone() throws IOException {
+    answers(
+        DEMO,
+        three("", "a1", READY),
+        three("a1", "a1", READY),
+        three("a1", "a1", REPLACING.formatted("waiting for demo-3")),
+        three("a1", "b1", REPLACING.formatted("demo-3 leaves")),
+        three("a1", "b1", READY));
+    run(0, "replace demo-1");
+    assertHas(err, "waiting for the operator", "waiting for demo-3", "demo-3 leaves");
+    assertEquals("demo-1 has the new member b1\n", out);
+    assertEquals(List.of("annotate demo kelvin.dev/replace=a1", WITHDRAWAL), changes());
+  }
+
+  @Test
+  void aStalledReplacementSaysWhatIsLackingAndCanBeResumed() throws IOException {
+    answer(DEMO, three("a1", "a1", NO_FREE_NODE));
+    run(1, "replace demo-1");
+    assertHas(err, "NoFreeNode: all have a member", "--cancel and --force");
+    assertEquals(List.of(), changes());
+    answers(DEMO, three("a1", "a1", REPLACING.formatted("goes on")), three("a1", "b1", READY));
+    run(0, "replace demo-1");
+    assertEquals(List.of(WITHDRAWAL), changes());
+  }
+
+  @Test
+  void replaceStopsWaitingIfSomebodyCancels() throws IOException {
+    answers(DEMO, three("a1", "a1", READY), three("", "a1", READY));
+    run(1, "replace demo-1");
+    assertHas(err, "withdrawn the request");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a1, demo-1 keeps its member", "b1, removed already"})
+  void aReplacementIsCancelled(String id, String words) throws IOException {
+    answer(DEMO, three("a1", id, NO_FREE_NODE));
+    run(0, "replace demo-1 --cancel");
+    assertHas(out, words);
+    assertEquals(List.of(WITHDRAWAL), changes());
+  }
+
+  @Test
+  void onlyOneMemberIsReplacedAtATime() throws IOException {
+    answer(DEMO, three("a2", "a1", READY));
+    for (var option : List.of("", " --force", " --cancel")) {
+      run(1, "replace demo-1" + option);
+      assertHas(err, "demo-2 is being replaced");
+    }
+    answer(DEMO, three("", "a1", REPLACING.formatted("demo-0 is damaged")));
+    run(1, "replace demo-1");
+    assertHas(err, "another replacement is in progress (demo-0 is damaged)");
+    assertEquals(List.of(), changes());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, False, false", "60, True, false", "60, False, true"})
+  void forceDeletesClaimAndPodAndForcesOnlyAPodThatNobodyStops(
+      int overdueSeconds, String ready, boolean forced) throws IOException {
+    var stalled = three("", "a1", NO_FREE_NODE);
+    answers(DEMO, three("a1", "a1", NO_FREE_NODE), stalled, stalled, three("", "b1", READY));
+    var deleted =
+        "uid: %s, deletionTimestamp: '" + Instant.now().minusSeconds(overdueSeconds) + "'";
+    answers(
+        "get pods",
+        threePods("uid: old", ready),
+        threePods(deleted.formatted("old"), ready),
+        threePods(deleted.formatted("new"), ready));
+    run(0, "replace demo-1 --force");
+    var expected =
+        List.of(
+            WITHDRAWAL,
+            "delete persistentvolumeclaim data-demo-1",
+            "delete pod demo-1",
+            "delete pod demo-1 --force=true");
+    assertEquals(expected.subList(0, forced ? 4 : 3), changes());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+      confirmedAt: '[^']*' | confirmedAt: '2020-01-01T00:00:00Z' | no operator has confirmed
+      confirmedAt | other | has not seen the last change
+      generation: 1 | generation: 2 | has not seen the last change
+      Available, status: 'True' | Available, status: Unknown | may not serve
+      role: Follower | role: Learner | at least 3 voters, and demo has 2
+      a0, healthy: true | a0, healthy: false | demo-0 is not healthy
+      uid: u2 | deletionTimestamp: now | demo-2 is not healthy
+      type: Ready, status: 'True' | type: AtRisk, message: 'demo-1 keeps writes that the cluster lacks (x)' | the only copy
+      """)
+  void forceRisksNeitherTheQuorumNorData(String healthy, String flaw, String words)
+      throws IOException {
+    answer(DEMO, three("", "a1", READY).replaceFirst(healthy, flaw));
+    answer("get pods", threePods("uid: old", "True").replaceFirst(healthy, flaw));
+    run(1, "replace demo-1 --force --timeout 1ms");
+    assertHas(err, words);
+    assertEquals(List.of(), changes());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "True, True, Upkeep, 1",
+    "True, False, UsersUnknown, 1",
+    "False, False, NoLeader, 1",
+    "True, False, BackupFails, 0"
+  })
+  void aDegradedPrimaryIsAnnouncedWhenItHasItsOwnPasswords(
+      String available, String progressing, String reason, int exit) throws IOException {
+    var primary =
+        "role: Primary, conditions: [{type: Available, status: %s}, {type: Progressing, status: %s, reason: %s}, {type: Degraded, status: True, reason: BackupFails}]"
+            .formatted(available, progressing, reason);
+    answers(
+        DEMO,
+        cluster("demo", "standby: true", "role: Standby, standby: {epoch: 1, revision: 7}"),
+        cluster("demo", "standby: false", primary));
+    run(exit, "failover demo --yes --timeout 1ms");
+    assertHas(err, exit == 0 ? "is degraded: BackupFails" : "not done after");
   }
 
   @Test
@@ -424,6 +619,8 @@ class PluginTest {
   @ParameterizedTest
   @CsvSource({
     "res, restore restart :4",
+    "'replace ', demo-0 :4",
+    "replace demo-0 --ca, --cancel :4",
     "'-n shop status ', demo :4",
     "restore new --from=d, demo :4",
     "console demo --lo, --login :4",

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Order;
@@ -66,6 +67,28 @@ class PluginIT {
     restore.join();
     assertEquals("ten-euros\n", run("ctl copy -- get /shop/price --value-only --timeout 1m"));
     awaitReady("copy");
+    aMemberIsReplacedAndItsDataStay();
+  }
+
+  /** The rules of the copy allow one pod on each Kubernetes node, and the spare needs room. */
+  private static void aMemberIsReplacedAndItsDataStay() {
+    var copy = new Cluster(SCENARIO, "copy");
+    copy.patch("{\"pod\": {\"affinity\": null}}");
+    copy.awaitSettled(1);
+    var old = copy.status().members().get("copy-0");
+    assertTrue(
+        SHELL.attempt(plugin("replace copy-0 --force")).output().contains("at least 3 voters"));
+
+    var said = SHELL.run(plugin("replace copy-0"), Duration.ofMinutes(10));
+    var members = copy.status().members();
+    assertEquals(Set.of("copy-0"), members.keySet());
+    assertNotEquals(old, members.get("copy-0"));
+    assertTrue(said.contains("copy-0 has the new member " + members.get("copy-0")), said);
+    assertFalse(
+        SCENARIO
+            .kubectl("get kv copy -o jsonpath={.metadata.annotations}")
+            .contains("kelvin.dev/replace"));
+    assertEquals("ten-euros\n", run("ctl copy -- get /shop/price --value-only --timeout 1m"));
   }
 
   private static void awaitReady(String name) {
