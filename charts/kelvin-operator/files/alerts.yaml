@@ -46,15 +46,20 @@ groups:
         and on (job, instance) etcd_server_is_leader == 1
         and on (job, instance) kelvin_build_info
       )
+      or (
+        max by (namespace, name) (kelvin_cluster_voters) < 3
+        and max by (namespace, name) (kelvin_cluster_spec_replicas) >= 3
+        unless on (namespace, name) kelvin_cluster_condition{type="Hibernated"} == 1
+      )
     for: 5m
     labels:
       severity: critical
     annotations:
       manual: docs/alerts.md#kelvinquorumatrisk
-      summary: "{{ $labels.namespace }}/{{ $labels.job }} stops when it loses one more member"
+      summary: "{{ $labels.namespace }}/{{ or $labels.job $labels.name }} stops when it loses one more member"
       description: >-
-        The leader reaches just enough members for a majority. Let nobody drain Kubernetes nodes or restart pods of this cluster.
-        "kubectl -n {{ $labels.namespace }} get pods -o wide" and "describe kv" tell which member is away, and why.
+        The leader reaches just enough members for a majority, or too few voters are left. Let nobody drain Kubernetes nodes or restart
+        pods of this cluster. "kubectl -n {{ $labels.namespace }} get pods -o wide" and "describe kv" tell which member is away, and why.
 
   - alert: KelvinMemberDown
     expr: |-
@@ -74,7 +79,21 @@ groups:
       summary: "{{ $value }} member(s) of {{ $labels.namespace }}/{{ $labels.job }} cannot be reached"
       description: >-
         The others serve on. "kubectl -n {{ $labels.namespace }} describe kv" says which pod is away, and what Kubernetes says of it.
-        A pod whose Kubernetes node is gone, with a volume that cannot leave it, gets a new member once its volume claim and the pod are deleted.
+        If its volume is lost for good, "kubectl kelvin replace" gives the pod a new member.
+
+  - alert: KelvinTooFewVoters
+    expr: |-
+      max by (namespace, name) (kelvin_cluster_voters) < max by (namespace, name) (kelvin_cluster_spec_replicas)
+      unless on (namespace, name) kelvin_cluster_condition{type="Hibernated"} == 1
+    for: 15m
+    labels:
+      severity: warning
+    annotations:
+      manual: docs/alerts.md#kelvintoofewvoters
+      summary: "KvCluster {{ $labels.namespace }}/{{ $labels.name }} has {{ $value }} voter(s), fewer than spec.replicas"
+      description: >-
+        It may survive fewer failures than its spec asks for. "kubectl -n {{ $labels.namespace }} describe kv {{ $labels.name }}" says
+        what the next member waits for.
 
   - alert: KelvinStorageNearlyFull
     expr: |-
@@ -147,7 +166,39 @@ groups:
       summary: "{{ $labels.namespace }}/{{ $labels.job }} has the alarm CORRUPT: nothing can be changed"
       description: >-
         Somebody, or a check, found that members differ. "etcdctl alarm list" names the member, "etcdctl endpoint hashkv --cluster"
-        compares them. Replace the one that differs: delete its volume claim and its pod. Then "etcdctl alarm disarm".
+        compares them. Replace the one that differs with "kubectl kelvin replace". Then "etcdctl alarm disarm".
+
+  - alert: KelvinMembersDisagree
+    expr: |-
+      sum by (namespace, job) (etcd_server_is_leader and on (job, instance) kelvin_build_info) > 1
+      or (
+        max by (namespace, job) (etcd_debugging_mvcc_current_revision and on (job, instance) kelvin_build_info)
+          > min by (namespace, job) (etcd_debugging_mvcc_current_revision)
+        and max by (namespace, job) (etcd_server_proposals_applied_total)
+          == min by (namespace, job) (etcd_server_proposals_applied_total)
+      )
+      or max by (namespace, name) (kelvin_cluster_ids) > 1
+    for: 5m
+    labels:
+      severity: critical
+    annotations:
+      manual: docs/alerts.md#kelvinmembersdisagree
+      summary: "The members of {{ $labels.namespace }}/{{ or $labels.job $labels.name }} disagree"
+      description: >-
+        Several lead, or they have different cluster IDs, or different revisions after the same log entry. Clients can get different
+        answers. "etcdctl endpoint status" and "etcdctl endpoint hashkv" for each pod show which one differs.
+
+  - alert: KelvinOtherHistory
+    expr: max by (namespace, name) (kelvin_cluster_other_histories) > 0
+    for: 5m
+    labels:
+      severity: warning
+    annotations:
+      manual: docs/alerts.md#kelvinotherhistory
+      summary: "A member of KvCluster {{ $labels.namespace }}/{{ $labels.name }} keeps writes that the cluster lacks"
+      description: >-
+        The cluster went on from older volumes. Copy what you need, and then delete the folder that the condition AtRisk names:
+        "kubectl -n {{ $labels.namespace }} describe kv {{ $labels.name }}".
 
   - alert: KelvinCertificateExpires
     expr: min by (namespace, job) (kelvin_certificate_expiration_timestamp_seconds) - time() < 7 * 86400
@@ -217,6 +268,19 @@ groups:
       summary: "KvCluster {{ $labels.namespace }}/{{ $labels.name }} has been Degraded or not Ready for a quarter of an hour"
       description: >-
         The conditions say what is wrong and what to do: "kubectl -n {{ $labels.namespace }} describe kv {{ $labels.name }}".
+
+  - alert: KelvinClusterAtRisk
+    expr: |-
+      max by (namespace, name) (kelvin_cluster_condition{type="AtRisk"}) == 1
+      unless on (namespace, name) kelvin_cluster_condition{type="Hibernated"} == 1
+    for: 15m
+    labels:
+      severity: warning
+    annotations:
+      manual: docs/alerts.md#kelvinclusteratrisk
+      summary: "KvCluster {{ $labels.namespace }}/{{ $labels.name }} works, but needs attention"
+      description: >-
+        The condition AtRisk says what can go wrong, and what to do: "kubectl -n {{ $labels.namespace }} describe kv {{ $labels.name }}".
 
   - alert: KelvinStandbyBehind
     expr: |-

@@ -25,6 +25,8 @@ abstract class QuorumLossChecks {
     var survivor = "demo-2";
     CLUSTER.moveLeader(survivor);
     var checker = Checker.start(SCENARIO, "demo");
+    int begun = CLUSTER.events("Unavailable").size();
+    int ended = CLUSTER.events("AvailableAgain").size();
 
     CLUSTER.loseVolumes("demo-0", "demo-1");
     var said = CLUSTER.awaitLostQuorum();
@@ -39,6 +41,8 @@ abstract class QuorumLossChecks {
     System.out.println("serves again " + took + " after the recovery was asked for");
     CLUSTER.awaitSettled(3);
     System.out.println("three members again after " + took);
+    assertTrue(CLUSTER.events("Unavailable").size() > begun, "the outage has an event");
+    assertTrue(CLUSTER.events("AvailableAgain").size() > ended, "its end has an event");
     var recovered = CLUSTER.status();
     assertNotEquals(id, recovered.clusterId());
     assertEquals(

@@ -1,26 +1,26 @@
 package dev.kelvin.operator.app;
 
+import com.google.common.collect.Maps;
 import dev.kelvin.operator.crd.BackupStatus;
-import dev.kelvin.operator.decide.Condition;
+import dev.kelvin.operator.crd.KvClusterStatus;
 import dev.kelvin.operator.decide.Condition.Type;
+import dev.kelvin.operator.facts.Facts;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Exports the conditions of all clusters as the gauge {@code kelvin_cluster_condition}. The value
- * is 1 if a condition is true, NaN if it is unknown, otherwise 0. A cluster with backups also has
- * each {@link BackupGauge}. Thread-safe.
+ * is 1 if a condition is true, NaN if it is unknown, otherwise 0. A cluster also has each {@link
+ * MemberGauge}, and with backups each {@link BackupGauge}. Thread-safe.
  */
 final class ConditionMetrics {
   /**
@@ -39,8 +39,8 @@ final class ConditionMetrics {
   }
 
   private static final class OneCluster {
-    private volatile Set<Type> holding = Set.of();
-    private volatile boolean decided;
+    private volatile Map<String, Double> conditions = Map.of();
+    private volatile Map<MemberGauge, Double> members = Map.of();
     private volatile Instant told;
     private volatile BackupStatus backup;
     private List<Meter> meters = List.of();
@@ -51,33 +51,43 @@ final class ConditionMetrics {
     }
   }
 
-  void tell(String namespace, String name, List<Condition> conditions, BackupStatus backup) {
-    tell(
-        namespace,
-        name,
-        conditions.stream()
-            .filter(Condition::holds)
-            .map(Condition::type)
-            .collect(Collectors.toSet()),
-        true,
-        backup);
+  void tell(String namespace, String name, KvClusterStatus status, Facts facts) {
+    var conditions = new HashMap<String, Double>();
+    status.conditions().stream()
+        .filter(condition -> !condition.getStatus().equals("Unknown"))
+        .forEach(c -> conditions.put(c.getType(), c.getStatus().equals("True") ? 1.0 : 0.0));
+    var members = Maps.toMap(List.of(MemberGauge.values()), gauge -> gauge.value(status, facts));
+    tell(namespace, name, conditions, members, status.backup());
   }
 
   /** Reports a cluster for which nothing can be decided. Whether it is available is unknown. */
   void undecided(String namespace, String name) {
-    tell(namespace, name, EnumSet.of(Type.DEGRADED, Type.STALLED), false, null);
+    var conditions =
+        Map.of(
+            Type.READY.word(), 0.0,
+            Type.PROGRESSING.word(), 0.0,
+            Type.DEGRADED.word(), 1.0,
+            Type.STALLED.word(), 1.0);
+    tell(namespace, name, conditions, Map.of(), null);
   }
 
   private void tell(
-      String namespace, String name, Set<Type> holding, boolean decided, BackupStatus backup) {
+      String namespace,
+      String name,
+      Map<String, Double> conditions,
+      Map<MemberGauge, Double> members,
+      BackupStatus backup) {
     var now = clock.instant();
     var cluster = clusters.computeIfAbsent(namespace + "/" + name, _ -> new OneCluster(now));
-    cluster.holding = holding;
-    cluster.decided = decided;
+    cluster.conditions = conditions;
+    cluster.members = members;
     cluster.told = now;
     if (cluster.meters.isEmpty()) {
       cluster.meters =
-          Stream.of(Type.values()).map(t -> gauge(namespace, name, t, cluster)).toList();
+          Stream.concat(
+                  Stream.of(Type.values()).map(t -> gauge(namespace, name, t, cluster)),
+                  Stream.of(MemberGauge.values()).map(g -> gauge(namespace, name, g, cluster)))
+              .toList();
     }
     cluster.backup = backup;
     if (backup != null && cluster.backupMeters.isEmpty()) {
@@ -88,7 +98,8 @@ final class ConditionMetrics {
   }
 
   private Meter gauge(String namespace, String name, Type type, OneCluster cluster) {
-    return Gauge.builder("kelvin.cluster.condition", cluster, c -> value(c, type))
+    return Gauge.builder(
+            "kelvin.cluster.condition", cluster, c -> value(c, c.conditions.get(type.word())))
         .description("Whether a condition of a KvCluster holds")
         .tag("namespace", namespace)
         .tag("name", name)
@@ -105,11 +116,16 @@ final class ConditionMetrics {
         .register(registry);
   }
 
-  private double value(OneCluster cluster, Type type) {
-    boolean known =
-        cluster.decided
-            || (type != Type.AVAILABLE && type != Type.AT_RISK && type != Type.HIBERNATED);
-    return isGone(cluster) || !known ? Double.NaN : cluster.holding.contains(type) ? 1 : 0;
+  private Meter gauge(String namespace, String name, MemberGauge gauge, OneCluster cluster) {
+    return Gauge.builder(gauge.meterName(), cluster, c -> value(c, c.members.get(gauge)))
+        .description(gauge.description)
+        .tags("namespace", namespace, "name", name)
+        .strongReference(true)
+        .register(registry);
+  }
+
+  private double value(OneCluster cluster, Double known) {
+    return isGone(cluster) || known == null ? Double.NaN : known;
   }
 
   private boolean isGone(OneCluster cluster) {

@@ -20,6 +20,7 @@ import dev.kelvin.operator.facts.Facts;
 import dev.kelvin.operator.observe.Memory;
 import dev.kelvin.operator.observe.Observation;
 import dev.kelvin.operator.observe.Observer;
+import dev.kelvin.operator.report.AvailabilityStories;
 import dev.kelvin.operator.report.MemberStories;
 import dev.kelvin.operator.report.Records;
 import dev.kelvin.operator.report.Reporter;
@@ -119,6 +120,7 @@ final class Rounds {
     private final Memory memory = new Memory();
     private final Upkeep.Memory children = new Upkeep.Memory();
     private final Refusals refusals = new Refusals();
+    private final AvailabilityStories availability = new AvailabilityStories();
     private OptionalInt budget = OptionalInt.empty();
     private String logged = "";
     private String told = "";
@@ -283,7 +285,7 @@ final class Rounds {
     if (!failed) {
       course.failures = 0;
     }
-    conditions.tell(namespace, name, decision.conditions(), reported.getStatus().backup());
+    conditions.tell(namespace, name, reported.getStatus(), facts);
     upgrades.report(where, seen.cluster(), decision, upgrade.isEmpty(), now);
     for (var condition : decision.conditions()) {
       // The step may have written these conditions already.
@@ -293,6 +295,10 @@ final class Rounds {
     for (var story : MemberStories.of(seen.cluster().getStatus(), reported.getStatus(), facts)) {
       tell(course, seen.cluster(), story, story.message(), now);
     }
+    course
+        .availability
+        .of(seen.cluster().getStatus(), reported.getStatus(), facts, step, now)
+        .forEach(story -> tell(course, seen.cluster(), story, story.message() + now, now));
     boolean stopping = facts.wanted().hibernate() && !decision.holds(Condition.Type.AVAILABLE);
     if (step instanceof Step.Wait && !facts.wanted().paused() && !stopping) {
       tendBackups(course, where, seen, now);

@@ -461,6 +461,14 @@ class RoundsTest {
   }
 
   @Test
+  void aClusterThatWasAvailableAndHasNoPodsHasAnEvent() {
+    cluster(
+        "}\nstatus: {founding: {clusterId: '07', incarnation: '01'}, conditions: [{type: Available, status: 'True', reason: QuorumServes, message: '', lastTransitionTime: '2026-01-01T11:00:00Z'}]}");
+    rounds.run("shop", "demo", List.of(), course);
+    assertEquals("Unavailable", writes("POST " + EVENTS).getLast().body().at("/reason").asText());
+  }
+
+  @Test
   void aBackupWithoutItsAgentIsMeasured() {
     cluster(
         "}\nspec: {backup: {target: {claimName: b}}}\nstatus: {backup: {healthy: true, target: claim b, restorableTo: {revision: 5, time: '2026-01-01T11:59:00Z'}}}");

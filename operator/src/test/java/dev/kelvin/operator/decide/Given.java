@@ -126,6 +126,7 @@ final class Given {
   final List<Member> members = new ArrayList<>();
   int replicas;
   int leader;
+  Optional<Duration> silence = Optional.empty();
   int setSize;
   final List<Refusal> refusals = new ArrayList<>();
   final List<String> unwritten = new ArrayList<>();
@@ -409,7 +410,7 @@ final class Given {
         p.refusal,
         p.shortOfSpace,
         blank ? List.of() : alarms,
-        leader < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(20)),
+        leader < 0 ? silence : Optional.of(Duration.ofMillis(20)),
         "1.2.3",
         format,
         "",
