@@ -29,6 +29,16 @@ public final class AppUser {
     return !roles.isEmpty() && !roles.contains(ROLE.name());
   }
 
+  /** Whether a declared user has the name and the role that {@code app} has by default. */
+  public static boolean isDefault(Auth.User user) {
+    return user.name().equals(NAME) && USER.roles().equals(user.roles());
+  }
+
+  /** Whether a declared role stands in the place of the one that grants all keys. */
+  public static boolean replacesDefault(Auth.Role role) {
+    return role.name().equals(ROLE.name());
+  }
+
   static boolean isDeclared(Auth auth) {
     return listed(auth.users()).anyMatch(user -> user.name().equals(NAME));
   }

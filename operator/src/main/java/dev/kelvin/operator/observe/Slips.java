@@ -52,6 +52,7 @@ final class Slips {
               "its data has another user app, so the password in the Secret %s does not work: to give that user this password and all keys, add {name: app, roles: [kelvin-app]} to spec.auth.users; to leave it as it is, declare it with its roles and its passwordSecret"
                   .formatted(Children.names(cluster).password(AppUser.NAME))));
     }
+    slips.addAll(KeptAccess.slips(effective));
     boolean locked = auth.present().filter(Auth.Present::enabled).isPresent();
     openByOmission(cluster, locked).ifPresent(slips::add);
     return slips;
@@ -79,7 +80,7 @@ final class Slips {
         ? Optional.of(
             new Slip(
                 OPEN,
-                "it still takes connections without TLS: set spec.tls.optional to false when all applications use TLS"))
+                "spec.tls.optional is missing, and the cluster still takes connections without TLS: set it to true to keep that, or to false when all applications use TLS"))
         : Optional.empty();
   }
 
