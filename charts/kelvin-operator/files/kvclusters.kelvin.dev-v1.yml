@@ -1974,7 +1974,9 @@ spec:
                   resources (kubectl explain pod.spec.containers.resources). The operator
                   divides the memory limit between the JVM and the store. Default:
                   requests of 200m and 512Mi, and a limit of 1Gi, each unless you
-                  name that resource. A cluster from before 0.6.0 gets no defaults.'
+                  name that resource. The default memory is never less than the members
+                  had, and rises if their data need more. A cluster from before 0.6.0
+                  gets no defaults.'
                 properties:
                   claims:
                     items:
@@ -2226,7 +2228,8 @@ spec:
               taskResources:
                 description: 'CPU and memory of each container that migrates, backs
                   up or restores the cluster. Default: requests of 50m and 192Mi,
-                  and a limit of 768Mi.'
+                  and a limit of 768Mi. A restore has the limit of a member if that
+                  is higher. Half of a higher limit is for the heap.'
                 properties:
                   claims:
                     items:

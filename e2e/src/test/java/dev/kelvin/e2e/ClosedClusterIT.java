@@ -61,6 +61,12 @@ class ClosedClusterIT {
     cluster.patch("{\"auth\": null}");
     cluster.awaitSettled(1);
     assertEquals("certificate\n", cluster.kelvin(web, "get by --print-value-only").output());
+    cluster.awaitSaid("AtRisk", "AccessByOmission", "still admits the users web");
+    cluster.patch("{\"auth\": {\"users\": []}}");
+    cluster.awaitSettled(1);
+    assertEquals("[app, kelvin-operator, root]", cluster.field("auth.users"));
+    cluster.patch("{\"auth\": null}");
+    cluster.awaitSettled(1);
     assertEquals("NoRisk", cluster.status().condition("AtRisk").reason());
 
     cluster.patch("{\"auth\": {\"enabled\": false}}");
@@ -71,6 +77,27 @@ class ClosedClusterIT {
             neighbour
                 + "get by --timeout 5s --endpoints ${KELVIN_ENDPOINTS%:*}.cluster.local.:2379");
     assertNotEquals(0, stranger.exit(), "without users, the certificate is needed");
+    cluster.delete();
+  }
+
+  @Test
+  void theMemoryOutlastsAnOmissionAndTheKvCluster() {
+    var cluster = new Cluster(SCENARIO, "large");
+    var limit = "get pod large-0 -o jsonpath={.spec.containers[0].resources.limits.memory}";
+    cluster.apply(
+        SMALL.formatted(
+            ", resources: {requests: {cpu: 50m, memory: 512Mi}, limits: {memory: 3Gi}}"));
+    cluster.awaitSettled(1);
+    var pods = cluster.pods();
+
+    cluster.apply(SMALL.formatted(""));
+    cluster.awaitSettled(1);
+    assertEquals(pods, cluster.pods());
+
+    cluster.delete();
+    cluster.apply(SMALL.formatted(""));
+    cluster.awaitSettled(1);
+    assertEquals("3Gi", SCENARIO.kubectl(limit));
     cluster.delete();
   }
 

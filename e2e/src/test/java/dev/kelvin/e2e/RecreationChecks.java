@@ -4,6 +4,7 @@ import static dev.kelvin.e2e.ThreeMembersIT.CLUSTER;
 import static dev.kelvin.e2e.ThreeMembersIT.SCENARIO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.time.Duration;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +22,7 @@ abstract class RecreationChecks {
   void aRecreatedClusterKeepsItsMembersAndData() {
     var members = CLUSTER.status().members();
     CLUSTER.etcdctl("put again yes");
+    aClaimGetsItsProtectionFromPruningBack();
     CLUSTER.delete();
     assertEquals(3, CLUSTER.claims());
     created();
@@ -33,6 +35,17 @@ abstract class RecreationChecks {
     CLUSTER.delete();
     SCENARIO.kubectl("delete pvc data-demo-0");
     created();
+  }
+
+  private static void aClaimGetsItsProtectionFromPruningBack() {
+    var pods = CLUSTER.pods();
+    SCENARIO.kubectl("annotate pvc data-demo-0 argocd.argoproj.io/sync-options-");
+    Await.until(
+        "the claim is protected",
+        Duration.ofMinutes(1),
+        () -> SCENARIO.kubectl("get pvc data-demo-0 -o jsonpath={.metadata.annotations}"),
+        annotations -> annotations.contains("Prune=false,Delete=false"));
+    assertEquals(pods, CLUSTER.pods());
   }
 
   private static void created() {

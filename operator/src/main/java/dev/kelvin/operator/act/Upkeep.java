@@ -4,6 +4,7 @@ import dev.kelvin.operator.children.Children;
 import dev.kelvin.operator.children.DiskSize;
 import dev.kelvin.operator.children.Effective;
 import dev.kelvin.operator.children.Extension;
+import dev.kelvin.operator.children.MemberResources;
 import dev.kelvin.operator.children.PeerToken;
 import dev.kelvin.operator.children.Policy;
 import dev.kelvin.operator.crd.KvCluster;
@@ -19,6 +20,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -44,8 +46,8 @@ import java.util.stream.Stream;
 /**
  * Maintains all child objects except the StatefulSet. Every round applies the objects that are
  * missing or were changed. It writes them one by one, so that a refusal of one object does not
- * affect the others. It also sets the owners of volume claims and pods. An object that belongs to
- * another owner is left alone. Thread-safe.
+ * affect the others. It also sets the owners of volume claims and pods, and protects claims and
+ * Secrets from pruning. An object that belongs to another owner is left alone. Thread-safe.
  */
 public final class Upkeep {
   /**
@@ -61,6 +63,9 @@ public final class Upkeep {
    * to the next round.
    */
   private static final Duration LONGEST_LOOK = Duration.ofSeconds(10);
+
+  /** There is no watch for Secrets. New ones need no patch. */
+  private static final Duration SECRET_LIST_PAUSE = Duration.ofHours(1);
 
   /**
    * A patch that adds an entry to the list of owners, even if the object has changed in the
@@ -93,6 +98,7 @@ public final class Upkeep {
     private boolean open;
     private boolean sizeLimited;
     private String metricsToken = "";
+    private Instant nextSecretList = Instant.MIN;
 
     /** From now on, the nodes refuse writes beyond the size of their volume claims. */
     public void limitSize() {
@@ -183,6 +189,9 @@ public final class Upkeep {
             .sorted()
             .toList();
     memory.unwritten.removeAll(memory.refused.keySet());
+    if (clock.instant().isBefore(end)) {
+      protectSecrets(cluster, memory, clock);
+    }
     return restored;
   }
 
@@ -387,36 +396,73 @@ public final class Upkeep {
       InstantSource clock,
       Instant end) {
     var names = Children.names(cluster);
-    var set = live.get("StatefulSet " + names.statefulSet());
-    if (set == null || !Children.isOf(cluster, set)) {
-      return;
-    }
+    var set =
+        find(StatefulSet.class, names.statefulSet(), live.values())
+            .filter(found -> Children.isOf(cluster, found));
     for (var child : live.values()) {
-      if (child instanceof Pod pod && clock.instant().isBefore(end)) {
-        Children.missingOwner(cluster, set, pod)
+      if (!clock.instant().isBefore(end)) {
+        return;
+      }
+      if (child instanceof Pod pod) {
+        set.flatMap(owner -> Children.missingOwner(cluster, owner, pod))
             .ifPresentOrElse(
-                o -> own(pod, ADD, Map.of("ownerReferences", List.of(o)), memory, clock),
+                o -> patch(pod, ADD, Map.of("ownerReferences", List.of(o)), memory, clock),
                 () -> memory.refused.remove(name(pod)));
+      } else if (child instanceof PersistentVolumeClaim claim
+          && names.isClaim(claim.getMetadata().getName())) {
+        var change = change(cluster, set, claim);
+        if (change.isEmpty()) {
+          memory.refused.remove(name(claim));
+        } else {
+          patch(claim, Objects.MARK, change, memory, clock);
+        }
       }
     }
-    live.values().stream()
-        .filter(c -> c instanceof PersistentVolumeClaim && names.isClaim(c.getMetadata().getName()))
-        .filter(c -> clock.instant().isBefore(end))
-        .forEach(
-            c -> {
-              if (Children.isOwned(cluster, set, c)) {
-                memory.refused.remove(name(c));
-              } else {
-                var change =
-                    Map.of(
-                        "resourceVersion", c.getMetadata().getResourceVersion(),
-                        "ownerReferences", Children.owners(cluster));
-                own(c, Objects.MARK, change, memory, clock);
-              }
-            });
   }
 
-  private void own(
+  /** The metadata that a claim lacks. The claim template of a StatefulSet cannot be changed. */
+  private static Map<String, Object> change(
+      KvCluster cluster, Optional<StatefulSet> set, PersistentVolumeClaim claim) {
+    Map<String, Object> change = new HashMap<>();
+    var annotations = new HashMap<>(Children.NO_PRUNING);
+    set.map(MemberResources::claimAnnotations).ifPresent(annotations::putAll);
+    if (lacks(claim, annotations)) {
+      change.put("annotations", annotations);
+    }
+    if (set.isPresent() && !Children.isOwned(cluster, set.get(), claim)) {
+      change.put("resourceVersion", claim.getMetadata().getResourceVersion());
+      change.put("ownerReferences", Children.owners(cluster));
+    }
+    return change;
+  }
+
+  /** Keeps the Secrets without an owner from being pruned, also those of earlier releases. */
+  private void protectSecrets(KvCluster cluster, Memory memory, InstantSource clock) {
+    if (clock.instant().isBefore(memory.nextSecretList)) {
+      return;
+    }
+    memory.nextSecretList = clock.instant().plus(SECRET_LIST_PAUSE);
+    var names = Children.names(cluster);
+    try {
+      var secrets = client.secrets().inNamespace(names.namespace()).withLabels(names.labels());
+      for (var secret : secrets.list().getItems()) {
+        if (secret.getMetadata().getOwnerReferences().isEmpty()
+            && lacks(secret, Children.NO_PRUNING)) {
+          patch(secret, Objects.MARK, Map.of("annotations", Children.NO_PRUNING), memory, clock);
+        }
+      }
+    } catch (KubernetesClientException e) {
+      if (!Objects.hasChanged(e)) {
+        refuse(memory, "Secrets", "", clock, Refusal.Reason.REFUSED, "Secrets: " + Words.of(e));
+      }
+    }
+  }
+
+  private static boolean lacks(HasMetadata object, Map<String, String> annotations) {
+    return !object.getMetadata().getAnnotations().entrySet().containsAll(annotations.entrySet());
+  }
+
+  private void patch(
       HasMetadata child,
       PatchContext kind,
       Map<String, Object> change,

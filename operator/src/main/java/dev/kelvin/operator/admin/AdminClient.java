@@ -77,7 +77,8 @@ public final class AdminClient implements AutoCloseable {
   public Map<String, StatusResponse> statuses(
       Map<String, AdminAddress> addresses, Set<String> hopeless, String seenPosition)
       throws InterruptedException {
-    var request = StatusRequest.newBuilder().setSeenPosition(seenPosition).build();
+    var request =
+        StatusRequest.newBuilder().setSeenPosition(seenPosition).setWithVitals(true).build();
     List<ManagedChannel> channels = new ArrayList<>();
     Map<String, ListenableFuture<StatusResponse>> asked = new HashMap<>();
     try {

@@ -110,6 +110,8 @@ public final class BackupTasks {
 
   static TaskCommand restore(Effective effective, FromBackup from) {
     return command("restore", Objects.requireNonNull(from.target()))
+        // The member starts afterwards, so the pod's limit is no higher for this.
+        .memory(MemoryBudget.limitBytes(effective).orElse(MemberResources.LARGEST_USEFUL_BYTES))
         .option("at", from.at())
         .option("timeline", from.timeline())
         .option("optional", from.mayStartEmpty() ? true : null)

@@ -43,6 +43,16 @@ import java.util.stream.Stream;
  * @param namespace namespace of the operator, from which it calls the nodes; empty if it is unknown
  */
 public record Children(String repository, String version, String namespace) {
+  /**
+   * Annotations of the objects that can outlast a KvCluster. Argo CD prunes objects that have the
+   * label of an application and no owner, and Flux those that it has once applied.
+   */
+  public static final Map<String, String> NO_PRUNING =
+      Map.of(
+          "argocd.argoproj.io/sync-options", "Prune=false,Delete=false",
+          "argocd.argoproj.io/compare-options", "IgnoreExtraneous",
+          "kustomize.toolkit.fluxcd.io/prune", "disabled");
+
   /** Prefix of every digest. */
   private static final String DIGEST = "2-";
 
@@ -181,9 +191,7 @@ public record Children(String repository, String version, String namespace) {
   public static ObjectMeta lasting(KvCluster cluster, String name) {
     return new ObjectMetaBuilder(meta(cluster, name))
         .withOwnerReferences(List.of())
-        // Argo CD prunes objects that have the label of an application and no owner.
-        .addToAnnotations("argocd.argoproj.io/sync-options", "Prune=false,Delete=false")
-        .addToAnnotations("argocd.argoproj.io/compare-options", "IgnoreExtraneous")
+        .addToAnnotations(NO_PRUNING)
         .build();
   }
 

@@ -10,6 +10,7 @@ import dev.kelvin.operator.crd.InheritedMetadata;
 import dev.kelvin.operator.crd.IssuerReference;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.crd.KvClusterSpec;
+import dev.kelvin.operator.crd.MemberMemory;
 import dev.kelvin.operator.crd.Metrics;
 import dev.kelvin.operator.crd.Network;
 import dev.kelvin.operator.crd.NodeSettings;
@@ -54,11 +55,13 @@ public final class Effective {
 
   private final KvClusterSpec spec;
   private final boolean defaultResources;
+  private final MemberMemory memory;
   private final Supplier<Access> access;
 
   private Effective(KvCluster cluster) {
     spec = Objects.requireNonNullElse(cluster.getSpec(), EMPTY);
     defaultResources = cluster.defaultResources();
+    memory = cluster.memory();
     access = Suppliers.memoize(() -> Access.recorded(cluster).orElse(UNRECORDED).with(spec));
   }
 
@@ -76,6 +79,10 @@ public final class Effective {
 
   boolean hasDefaultResources() {
     return defaultResources;
+  }
+
+  MemberMemory memory() {
+    return memory;
   }
 
   public int replicas() {

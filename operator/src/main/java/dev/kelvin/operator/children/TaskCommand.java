@@ -2,6 +2,7 @@ package dev.kelvin.operator.children;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
@@ -21,17 +22,14 @@ import org.jspecify.annotations.Nullable;
 /** Collects a command of {@code kelvin}, and the Secrets and volumes that its container needs. */
 @NullMarked
 final class TaskCommand {
-  private static final ResourceRequirements RESOURCES =
-      new ResourceRequirementsBuilder()
-          .addToRequests("cpu", new Quantity("50m"))
-          .addToRequests("memory", new Quantity("192Mi"))
-          .addToLimits("memory", new Quantity("768Mi"))
-          .build();
+  private static final long MIB = 1 << 20;
+  private static final long LIMIT_BYTES = 768 * MIB;
 
   private final ContainerBuilder container = new ContainerBuilder().withCommand("kelvin");
   private final List<Volume> volumes = new ArrayList<>();
   private final Map<String, Set<String>> secrets = new TreeMap<>();
   private boolean root;
+  private long limitBytes = LIMIT_BYTES;
 
   TaskCommand(String... words) {
     Stream.of(words).forEach(this::argument);
@@ -106,6 +104,12 @@ final class TaskCommand {
     return root;
   }
 
+  /** Raises the default limit of memory. */
+  TaskCommand memory(long bytes) {
+    limitBytes = Math.max(limitBytes, bytes);
+    return this;
+  }
+
   /** Lets the command go on for some time after its pod was told to stop. */
   TaskCommand stopAfter(int seconds) {
     container
@@ -157,12 +161,27 @@ final class TaskCommand {
   }
 
   Container container(String name, String image, Effective effective) {
-    return container
+    var resources = Objects.requireNonNullElseGet(effective.spec().taskResources(), this::defaults);
+    // A restore, a test restore and the copy for a standby hold all leases in the heap.
+    var heap =
+        MemberResources.memoryBytes(resources.getLimits())
+            .filter(limit -> limit > LIMIT_BYTES)
+            .map(limit -> new EnvVar("KELVIN_JAVA_OPTS", "-Xmx" + limit / 2 / MIB + "m", null));
+    return new ContainerBuilder(container.build())
+        .addAllToEnv(heap.stream().toList())
         .withName(name)
         .withImage(image)
-        .withResources(Objects.requireNonNullElse(effective.spec().taskResources(), RESOURCES))
+        .withResources(resources)
         .withSecurityContext(Workload.containerSecurity(effective))
         .withTerminationMessagePolicy("FallbackToLogsOnError")
+        .build();
+  }
+
+  private ResourceRequirements defaults() {
+    return new ResourceRequirementsBuilder()
+        .addToRequests("cpu", new Quantity("50m"))
+        .addToRequests("memory", new Quantity("192Mi"))
+        .addToLimits("memory", new Quantity(limitBytes / MIB + "Mi"))
         .build();
   }
 }

@@ -110,6 +110,7 @@ final class Workload {
         .withNewMetadata()
         .withName(Names.VOLUME)
         .withAnnotations(effective.inheritedMetadata().annotations())
+        .addToAnnotations(Children.NO_PRUNING)
         .withLabels(effective.inheritedMetadata().labels())
         .addToLabels(names.labels())
         .endMetadata()

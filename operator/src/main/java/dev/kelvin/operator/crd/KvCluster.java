@@ -123,6 +123,8 @@ public class KvCluster extends CustomResource<KvClusterSpec, KvClusterStatus>
 
   @JsonIgnore private boolean defaultResources;
 
+  @JsonIgnore private MemberMemory memory = MemberMemory.UNKNOWN;
+
   /**
    * Why the spec cannot be read; empty if it can. The API server may contain a spec that was stored
    * before the schema refused it. Such a spec must not prevent anybody from reading a list of
@@ -139,6 +141,14 @@ public class KvCluster extends CustomResource<KvClusterSpec, KvClusterStatus>
 
   public void defaultResources(boolean defaulted) {
     defaultResources = defaulted;
+  }
+
+  public MemberMemory memory() {
+    return memory;
+  }
+
+  public void memory(MemberMemory observed) {
+    memory = observed;
   }
 
   @Override

@@ -81,7 +81,7 @@ public record KvClusterSpec(
         @Default("{}")
         Storage storage,
     @JsonPropertyDescription(
-            "CPU and memory of each member, as in a container's resources (kubectl explain pod.spec.containers.resources). The operator divides the memory limit between the JVM and the store. Default: requests of 200m and 512Mi, and a limit of 1Gi, each unless you name that resource. A cluster from before 0.6.0 gets no defaults.")
+            "CPU and memory of each member, as in a container's resources (kubectl explain pod.spec.containers.resources). The operator divides the memory limit between the JVM and the store. Default: requests of 200m and 512Mi, and a limit of 1Gi, each unless you name that resource. The default memory is never less than the members had, and rises if their data need more. A cluster from before 0.6.0 gets no defaults.")
         ResourceRequirements resources,
     @JsonPropertyDescription(
             "Settings of the members. Sizes also take the units of Kubernetes, such as 8Gi. A change causes a rolling update.")
@@ -119,7 +119,7 @@ public record KvClusterSpec(
             "Continues the cluster with one surviving member after most members were lost for good. The status says when this is necessary, and which member has the most data. Data that only the lost members had is lost.")
         Recovery recovery,
     @JsonPropertyDescription(
-            "CPU and memory of each container that migrates, backs up or restores the cluster. Default: requests of 50m and 192Mi, and a limit of 768Mi.")
+            "CPU and memory of each container that migrates, backs up or restores the cluster. Default: requests of 50m and 192Mi, and a limit of 768Mi. A restore has the limit of a member if that is higher. Half of a higher limit is for the heap.")
         ResourceRequirements taskResources,
     @JsonPropertyDescription(
             "Backups: snapshots on a schedule, and every change between them. They stay when you remove this field or delete the cluster.")

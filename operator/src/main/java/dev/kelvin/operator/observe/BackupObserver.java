@@ -65,7 +65,7 @@ final class BackupObserver {
             : effective
                 .fromBackup()
                 .flatMap(from -> BackupTasks.missing(builder, from))
-                .or(() -> end.map(Troubles::lastWords));
+                .or(() -> end.map(ended -> failure(effective, ended)));
     var answer = writer.isPresent() ? ask(writer.get(), now) : Optional.<WriterStatus>empty();
     return new Backups(
         effective.backup().map(backup -> backup.target().location()),
@@ -86,12 +86,18 @@ final class BackupObserver {
             .orElse(Duration.ZERO));
   }
 
-  private static Optional<ContainerStatus> restore(Pod node) {
+  static Optional<ContainerStatus> restore(Pod node) {
     return Stream.ofNullable(node.getStatus())
         .filter(_ -> !node.isMarkedForDeletion())
         .flatMap(status -> status.getInitContainerStatuses().stream())
         .filter(container -> container.getName().equals(Names.RESTORE))
         .findFirst();
+  }
+
+  private static String failure(Effective effective, ContainerStateTerminated end) {
+    return MemoryNeeds.isOutOfMemory(end) && effective.spec().taskResources() != null
+        ? "the restore runs out of memory: raise spec.taskResources.limits.memory"
+        : Troubles.lastWords(end);
   }
 
   /** Only an optional restore succeeds with this reason. */

@@ -17,6 +17,7 @@ import dev.kelvin.operator.facts.NodeStatus;
 import dev.kelvin.operator.facts.Recovery;
 import dev.kelvin.operator.facts.Tls.Mode;
 import dev.kelvin.operator.report.Records;
+import dev.kelvin.proto.care.StatusResponse;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -124,8 +125,8 @@ public final class Observer {
     // The StatefulSet of a deleted KvCluster with the same name tells nothing about this one.
     var own = set != null && Children.isOf(cluster, set) ? set : null;
     var pods = client.pods().inNamespace(namespace).withLabels(names.selector()).list().getItems();
-    cluster.defaultResources(MemberResources.areDefaulted(cluster, own, pods));
     var claims = claims(names, pods, Observation.sizeBeforeHibernation(own));
+    cluster.defaultResources(MemberResources.areDefaulted(cluster, own, pods, claims));
     var uncreated = uncreated(set, pods, memory);
     var secrets = secrets(cluster, set, pods, memory);
     var userSecrets =
@@ -139,14 +140,17 @@ public final class Observer {
     var taskReading =
         tasks.look(cluster, children.taskImage(cluster), pods, memory, clock.instant());
     var placement = placements.look(names.cluster(), pods, claims, clock.instant());
+    var said = new HashMap<String, StatusResponse>();
     var answers =
         ask(
+            said,
             names,
             pods,
             secrets,
             isToBeRecovered(cluster) ? Set.of() : memory.givenUp(clock.instant()),
             Records.position(cluster.getStatus()),
             memory);
+    cluster.memory(MemoryNeeds.of(cluster, own, pods, claims, said));
     return new Observation(
         cluster,
         children.image(cluster),
@@ -324,7 +328,9 @@ public final class Observer {
             || Recovery.Outcome.BEGUN.name().equals(last.outcome()));
   }
 
+  /** Also puts the statuses into {@code said}, by the UID of their pods. */
   private Map<String, Answer> ask(
+      Map<String, StatusResponse> said,
       Names names,
       List<Pod> pods,
       Secrets secrets,
@@ -336,7 +342,7 @@ public final class Observer {
     for (var pod : pods) {
       secrets.address(names, pod).ifPresent(a -> addresses.put(pod.getMetadata().getUid(), a));
     }
-    var said = new HashMap<>(admin.statuses(addresses, givenUp, position));
+    said.putAll(admin.statuses(addresses, givenUp, position));
     // A closed node without TLS says little to strangers. Only such nodes get to see the token.
     addresses.keySet().removeIf(uid -> !said.containsKey(uid) || !said.get(uid).getBrief());
     if (!addresses.isEmpty()) {

@@ -3,6 +3,7 @@ package dev.kelvin.operator.observe;
 import dev.kelvin.operator.children.AppUser;
 import dev.kelvin.operator.children.Children;
 import dev.kelvin.operator.children.Effective;
+import dev.kelvin.operator.children.MemberResources;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.facts.Auth;
 import dev.kelvin.operator.facts.Slip;
@@ -52,6 +53,7 @@ final class Slips {
               "its data has another user app, so the password in the Secret %s does not work: to give that user this password and all keys, add {name: app, roles: [kelvin-app]} to spec.auth.users; to leave it as it is, declare it with its roles and its passwordSecret"
                   .formatted(Children.names(cluster).password(AppUser.NAME))));
     }
+    MemberResources.slip(effective).ifPresent(slips::add);
     slips.addAll(KeptAccess.slips(effective));
     boolean locked = auth.present().filter(Auth.Present::enabled).isPresent();
     openByOmission(cluster, locked).ifPresent(slips::add);

@@ -310,9 +310,9 @@ class UpkeepTest {
               """
               ---
               {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {
-                name: %s, namespace: shop, uid: c-1, resourceVersion: "7", ownerReferences: [%s]}}
+                name: %s, namespace: shop, uid: c-1, resourceVersion: "7", ownerReferences: [%s], annotations: %s}}
               """
-                  .formatted(name, owners),
+                  .formatted(name, owners, Serialization.asJson(Children.NO_PRUNING)),
               PersistentVolumeClaim.class));
     }
     look(spec, watched);

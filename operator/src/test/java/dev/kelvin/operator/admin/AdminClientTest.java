@@ -179,7 +179,7 @@ class AdminClientTest {
     client.skipRevisions(address, 7);
     assertEquals(
         List.of(
-            StatusRequest.newBuilder().setSeenPosition("seen").build(),
+            StatusRequest.newBuilder().setSeenPosition("seen").setWithVitals(true).build(),
             SkipRevisionsRequest.newBuilder().setClusterId(7).build()),
         node.asked);
   }

@@ -35,7 +35,7 @@ class MemberResourcesTest {
           """)
   void aNewClusterGetsWhatItsSpecDoesNotName(String spec, String expected) {
     var cluster = cluster("spec: " + spec);
-    cluster.defaultResources(MemberResources.areDefaulted(cluster, null, List.of()));
+    cluster.defaultResources(MemberResources.areDefaulted(cluster, null, List.of(), List.of()));
 
     assertEquals(
         Serialization.unmarshal("---\n" + expected, ResourceRequirements.class),
@@ -65,14 +65,14 @@ class MemberResourcesTest {
   void aClusterKeepsWhatItBeganWith() {
     var cluster = cluster("spec: {}");
     var earlier = new PodBuilder().withNewMetadata().endMetadata().build();
-    assertFalse(MemberResources.areDefaulted(cluster, null, List.of(earlier)));
+    assertFalse(MemberResources.areDefaulted(cluster, null, List.of(earlier), List.of()));
     assertNull(MemberResources.of(Effective.of(cluster)));
     assertFalse(
         MemberResources.areDefaulted(
-            cluster("status: {founding: {clusterId: a}}"), null, List.of()));
+            cluster("status: {founding: {clusterId: a}}"), null, List.of(), List.of()));
 
     cluster.defaultResources(true);
     earlier.getMetadata().setAnnotations(MemberResources.annotations(Effective.of(cluster)));
-    assertTrue(MemberResources.areDefaulted(cluster, null, List.of(earlier)));
+    assertTrue(MemberResources.areDefaulted(cluster, null, List.of(earlier), List.of()));
   }
 }
