@@ -29,8 +29,11 @@ replicas: 3
 # image: registry.example.org/kelvin/node:0.6.0
 
 storage:
-  size: 10Gi
+  # A new cluster has 10Gi of the default class. Without these values, an existing one keeps what it has.
+  # size: 20Gi
   # storageClassName: fast
+  # Lets a smaller size move the members to smaller volumes.
+  # allowShrink: true
   # ephemeral: Memory
   # What happens to volume claims: Retain or Delete.
   whenScaled: Retain

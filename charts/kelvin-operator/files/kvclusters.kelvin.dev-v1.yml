@@ -1951,9 +1951,10 @@ spec:
               replaceUnreachableAfter:
                 description: 'How long the Kubernetes node of a member may be unreachable
                   before the member is replaced on another one, and its volume claim
-                  is deleted. For example 90s, 30m or 2h, or never. All other voters
-                  must be healthy, and the operator needs the right to list Kubernetes
-                  nodes. Default: 10m.'
+                  is deleted. For example 90s, 30m or 2h, or never. A cordoned node
+                  is waited for. The operator needs the right to list Kubernetes nodes.
+                  If you remove this field, its value stays. Default for a new cluster:
+                  10m.'
                 pattern: ^(never|[1-9][0-9]{0,4}[smh])$
                 type: string
               replicas:
@@ -2167,6 +2168,11 @@ spec:
                 description: Where the members keep their data, and what happens to
                   it later.
                 properties:
+                  allowShrink:
+                    description: 'If true, a smaller size moves the members to smaller
+                      volumes. That size must be at least three times that of the
+                      store. Default: false, so that an old manifest shrinks nothing.'
+                    type: boolean
                   ephemeral:
                     description: 'Keeps the data without a volume: on the disk of
                       the Kubernetes node (Disk), or in memory (Memory), which counts
@@ -2178,12 +2184,12 @@ spec:
                     - Memory
                     type: string
                   size:
-                    default: 10Gi
-                    description: Size of each member's volume, or of its ephemeral
+                    description: 'Size of each member''s volume, or of its ephemeral
                       storage. The members refuse writes before they exceed it. Volumes
-                      grow if their storage class allows it. Otherwise, and for a
-                      smaller size, the members move to new volumes one at a time.
-                      A smaller size must be at least three times that of the store.
+                      grow if their storage class allows it. Otherwise the members
+                      move to new volumes one at a time. A smaller size needs allowShrink.
+                      If you remove this field, the size stays. Default for a new
+                      cluster: 10Gi.'
                     maxLength: 32
                     minLength: 1
                     pattern: ^[0-9]+(\.[0-9]+)?(Ki|Mi|Gi|Ti|Pi|k|M|G|T|P)?B?$
@@ -2191,8 +2197,8 @@ spec:
                   storageClassName:
                     description: Storage class of the volumes. If you change it, the
                       members move to new volumes one at a time, and the old claims
-                      are deleted. Without this field, existing volumes stay, and
-                      new ones have the default class of the Kubernetes cluster.
+                      are deleted. If you remove this field, the class stays. A new
+                      cluster without it has the default class of the Kubernetes cluster.
                     maxLength: 253
                     minLength: 1
                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
@@ -2600,11 +2606,12 @@ spec:
               conditions:
                 description: 'Ready: the cluster matches its spec, and serves unless
                   it hibernates. Available: clients can read and write, or only read
-                  if the cluster is no primary. Progressing: an operation is in progress.
-                  Degraded: something is wrong; the message says what, and what to
-                  do. Stalled: the operator cannot continue until somebody does something.
-                  AtRisk: the cluster works, but somebody should act soon. Hibernated:
-                  the pods are stopped, as spec.hibernate asks.'
+                  if the cluster is no primary; Unknown if only the operator gets
+                  no answer. Progressing: an operation is in progress. Degraded: something
+                  is wrong; the message says what, and what to do. Stalled: the operator
+                  cannot continue until somebody does something. AtRisk: the cluster
+                  works, but somebody should act soon. Hibernated: the pods are stopped,
+                  as spec.hibernate asks.'
                 items:
                   properties:
                     lastTransitionTime:
@@ -2643,6 +2650,31 @@ spec:
                       in hexadecimal.
                     type: string
                 type: object
+              kept:
+                description: What counts for storage.size, storage.storageClassName
+                  and replaceUnreachableAfter if the spec lacks them.
+                properties:
+                  replaceUnreachableAfter:
+                    description: The last value of spec.replaceUnreachableAfter.
+                    type: string
+                  size:
+                    description: The last size that a member has got.
+                    type: string
+                  storageClassName:
+                    description: The last storage class that a member has got. Absent
+                      for the default.
+                    type: string
+                  unfinishedEdits:
+                    description: 'The edits of spec.storage for which members have
+                      yet to move: CLASS, LARGER or SMALLER.'
+                    items:
+                      enum:
+                      - CLASS
+                      - LARGER
+                      - SMALLER
+                      type: string
+                    type: array
+                type: object
               leader:
                 description: Pod of the leader.
                 type: string
@@ -2652,7 +2684,8 @@ spec:
                   and the operator has the cluster skip revisions.
                 type: string
               members:
-                description: The members, as the leader knows them.
+                description: The members, as the leader knows them, or as they were
+                  last known.
                 items:
                   properties:
                     abstention:
@@ -2662,7 +2695,7 @@ spec:
                       type: string
                     healthy:
                       description: Whether the leader hears from the member, and the
-                        member has caught up and answers.
+                        member has caught up. False while no leader is known.
                       type: boolean
                     id:
                       description: ID of the member, in hexadecimal.
@@ -2851,8 +2884,9 @@ spec:
           rule: self.?status.observedGeneration.orValue(-1) >= 0 || self.metadata.name.matches('^[a-z]([-a-z0-9]{0,50}[a-z0-9])?$')
         - fieldPath: .spec.storage.size
           message: storage.size cannot shrink below 128Mi, which a member needs
-          rule: has(self.spec.storage.ephemeral) || !isQuantity(self.spec.storage.size.replace('B',
-            '')) || quantity(self.spec.storage.size.replace('B', '')).compareTo(quantity(oldSelf.spec.storage.size.replace('B',
+          rule: has(self.spec.storage.ephemeral) || !has(self.spec.storage.size) ||
+            !isQuantity(self.spec.storage.size.replace('B', '')) || quantity(self.spec.storage.size.replace('B',
+            '')).compareTo(quantity(oldSelf.spec.storage.?size.orValue('128Mi').replace('B',
             ''))) >= 0 || quantity(self.spec.storage.size.replace('B', '')).compareTo(quantity('128Mi'))
             >= 0
         - fieldPath: .spec.bootstrap.fromEtcd.cutover

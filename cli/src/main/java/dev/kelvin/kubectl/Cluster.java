@@ -66,8 +66,8 @@ record Cluster(Kubectl kubectl, Tree resource) {
   }
 
   /**
-   * The resource, with the access that the operator has on record, because the spec can lack
-   * fields. What is off on record stays as the spec has it.
+   * The resource, with the access and the volumes that the operator has on record, because the spec
+   * can lack fields. What is off on record stays as the spec has it.
    */
   Tree effective() {
     var copy = new Tree(resource.json().deepCopy());
@@ -76,6 +76,14 @@ record Cluster(Kubectl kubectl, Tree resource) {
       var kept = recorded.field(name);
       if (kept.is("enabled") || kept.has("from")) {
         copy.at("spec").json().getAsJsonObject().add(name, kept.json());
+      }
+    }
+    for (var name : List.of("size", "storageClassName")) {
+      if (resource.has("status.kept." + name) && copy.has("spec.storage")) {
+        copy.at("spec.storage")
+            .json()
+            .getAsJsonObject()
+            .addProperty(name, resource.text("status.kept." + name));
       }
     }
     return copy;

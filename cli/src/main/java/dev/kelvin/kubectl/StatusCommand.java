@@ -74,7 +74,7 @@ final class StatusCommand {
   private static Table facts(Cluster read) {
     var cluster = read.resource();
     var status = cluster.at("status");
-    var storage = cluster.at("spec.storage");
+    var storage = read.effective().at("spec.storage");
     var table =
         new Table(
                 "Members:",
@@ -87,7 +87,7 @@ final class StatusCommand {
             .row("Cluster ID:", cell(status.text("clusterId")))
             .row(
                 "Storage:",
-                storage.text("size")
+                cell(storage.text("size"))
                     + " for each member"
                     + (storage.has("ephemeral") ? ", ends with its pod" : ""))
             .row(

@@ -5,11 +5,14 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
+import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -105,6 +108,40 @@ final class Cluster {
   /** Waits until its status is as described. */
   Status await(String what, Predicate<Status> enough) {
     return Await.until(name + ": " + what, PATIENCE, this::status, enough);
+  }
+
+  /** Returns what tells the fewest voters that any status has listed since now. */
+  IntSupplier watchVoters() {
+    var fewest = new AtomicInteger(Integer.MAX_VALUE);
+    var informer =
+        client
+            .genericKubernetesResources(TYPE)
+            .inNamespace(scenario.namespace())
+            .withName(name)
+            .inform();
+    informer.addEventHandler(
+        new ResourceEventHandler<GenericKubernetesResource>() {
+          @Override
+          public void onAdd(GenericKubernetesResource resource) {
+            long voters =
+                list(resource, "members").stream()
+                    .filter(m -> !m.get("role").equals("Learner"))
+                    .count();
+            fewest.accumulateAndGet((int) voters, Math::min);
+          }
+
+          @Override
+          public void onUpdate(GenericKubernetesResource before, GenericKubernetesResource after) {
+            onAdd(after);
+          }
+
+          @Override
+          public void onDelete(GenericKubernetesResource resource, boolean unknownState) {}
+        });
+    return () -> {
+      informer.close();
+      return fewest.get();
+    };
   }
 
   /** Waits until a condition has a reason, and a text in its message. */

@@ -2,9 +2,11 @@ package dev.kelvin.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
@@ -16,8 +18,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Members with local volumes on three Kubernetes nodes, which fail for longer than the spec waits.
- * One cluster lives through all of it, in this order.
+ * Members with local volumes on three Kubernetes nodes and later four, which fail for longer than
+ * the spec waits. One cluster lives through all of it, in this order.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag(Kubernetes.BEFORE_SHARED)
@@ -32,20 +34,23 @@ class DeadMachineIT {
 
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final String LOCAL = "local";
-  private static final String AGENTS = String.join(" ", ThreeNodes.AGENTS);
+  private static final String OTHER = "other-local";
+  private static final String AGENTS = "--selector kubernetes.io/hostname!=" + ThreeNodes.SERVER;
+  private static final Duration LIMIT = Duration.ofSeconds(15);
 
   private static Cluster cluster;
 
   @BeforeAll
   static void aClusterWithOneMemberOnEachNode() {
     NODES.addStorageClass(LOCAL, true);
+    NODES.addStorageClass(OTHER, true);
     SCENARIO.kubectl("cordon " + AGENTS);
     NODES.kubernetes().withOperator();
     SCENARIO.kubectl("uncordon " + AGENTS);
     cluster = new Cluster(SCENARIO, "demo");
     cluster.apply(
-        "{replicas: 3, replaceUnreachableAfter: 15s, storage: {size: 1Gi, storageClassName: %s}, pod: {terminationGracePeriodSeconds: 10, affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app.kubernetes.io/name: kelvin}}}]}}}}"
-            .formatted(ThreeNodes.STORAGE_CLASS));
+        "{replicas: 3, replaceUnreachableAfter: %ds, storage: {size: 1Gi, storageClassName: %s}}"
+            .formatted(LIMIT.toSeconds(), LOCAL));
     cluster.awaitSettled(3);
   }
 
@@ -65,95 +70,144 @@ class DeadMachineIT {
         .orElseThrow();
   }
 
-  /** Returns the members after that of this pod was replaced on another node. */
-  private static Map<String, String> awaitReplacement(
-      Cluster.Status before, String pod, String node) {
-    var old = before.members().get(pod);
-    cluster.await(pod + " is another member", s -> !s.members().containsValue(old));
-    cluster.awaitSettled(3);
-    var after = cluster.status();
+  /** A node with a member, which can be killed. */
+  private static String usedAgent() {
+    return cluster.nodes().values().stream()
+        .filter(node -> !node.equals(ThreeNodes.SERVER))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static String claims() {
+    return SCENARIO.kubectl("get pvc --output jsonpath='{.items[*].metadata.uid}'");
+  }
+
+  private static void assertSpread() {
+    assertEquals(3, Set.copyOf(cluster.nodes().values()).size(), cluster.nodes()::toString);
+  }
+
+  /** Waits until the spare has taken the place of a member, and the others are still there. */
+  private static void awaitSpare(Cluster.Status before, String pod) {
+    var kept = new HashMap<>(before.members());
+    kept.remove(pod);
+    var after =
+        cluster.await(
+            "the spare stands in for " + pod,
+            s -> s.readyReplicas() == 3 && !s.members().containsKey(pod));
     assertEquals(before.clusterId(), after.clusterId());
-    before
-        .members()
-        .forEach(
-            (name, id) ->
-                assertEquals(!name.equals(pod), id.equals(after.members().get(name)), name));
-    assertFalse(cluster.nodes().containsValue(node), cluster.nodes()::toString);
-    return after.members();
+    assertTrue(after.members().entrySet().containsAll(kept.entrySet()), after::toString);
+    cluster.awaitSaid("Degraded", "NodeUnreachable", "needs a Kubernetes node without a member");
   }
 
   @Test
   @Order(1)
-  void membersThatNeedANodeEachMoveToLocalVolumes() {
+  void aMemberOnACordonedNodeReturnsWithItsData() throws InterruptedException {
+    assertSpread();
+    var node = usedAgent();
+    var members = cluster.status().members();
+    var claims = claims();
     var checker = checker();
-    cluster.patch("{\"storage\": {\"storageClassName\": \"%s\"}}".formatted(LOCAL));
+    SCENARIO.kubectl("drain %s --ignore-daemonsets --delete-emptydir-data".formatted(node));
+    NODES.kill(node);
+    cluster.awaitSaid("Degraded", "NodeUnreachable", "it is cordoned");
+    Thread.sleep(LIMIT.multipliedBy(2));
+    cluster.awaitSaid("Degraded", "NodeUnreachable", "it is cordoned");
+    NODES.startAgain(node);
+    NODES.awaitReady(node);
+    SCENARIO.kubectl("uncordon " + node);
     cluster.awaitSettled(3);
-    assertEquals(
-        "local local local",
-        SCENARIO.kubectl("get pvc --output jsonpath='{.items[*].spec.storageClassName}'"));
-    assertEquals(Set.copyOf(ThreeNodes.NODES), new HashSet<>(cluster.nodes().values()));
-    System.out.println("moved to local volumes: " + checker.finish());
+    assertEquals(members, cluster.status().members());
+    assertEquals(claims, claims());
+    System.out.println("maintenance: " + checker.finish());
   }
 
   @Test
   @Order(2)
-  void aMemberStaysWhileNoOtherNodeCanTakeItsPod() {
-    var node = ThreeNodes.AGENTS.getFirst();
+  void anOperatorThatIsCutOffDoesNotSayThatTheQuorumIsLost() {
+    cluster.moveLeader(podOn(usedAgent()));
+    var operator =
+        SCENARIO.kubectl(
+            "get pod --namespace %s --output jsonpath={.items[0].status.podIP}"
+                .formatted(Kubernetes.OPERATOR_NAMESPACE));
+    var rule = "FORWARD -s %s -p tcp --dport 2380 -j DROP".formatted(operator);
+    var members = cluster.status().members();
+    int outages = cluster.events("Unavailable").size();
+    var checker = checker();
+    NODES.exec(ThreeNodes.SERVER, "iptables --wait -t mangle -I " + rule);
+    try {
+      var status = cluster.awaitSaid("Available", "MembersUnreachable", "seems to serve");
+      assertEquals("Unknown", status.condition("Available").status());
+      assertEquals(members, status.members());
+    } finally {
+      NODES.exec(ThreeNodes.SERVER, "iptables --wait -t mangle -D " + rule);
+    }
+    cluster.awaitSettled(3);
+    assertEquals(outages, cluster.events("Unavailable").size());
+    System.out.println("operator cut off: " + checker.finish());
+  }
+
+  @Test
+  @Order(3)
+  void aMemberStaysWhileEveryOtherNodeHasOne() {
+    var node = usedAgent();
     var members = cluster.status().members();
     NODES.cutOff(node);
     try {
-      cluster.awaitSaid(
-          "Degraded", "NodeUnreachable", "as soon as another Kubernetes node can take the pod");
+      cluster.awaitSaid("Degraded", "NodeUnreachable", "needs a Kubernetes node without a member");
     } finally {
       NODES.reconnect(node);
     }
     NODES.awaitReady(node);
     cluster.awaitSettled(3);
     assertEquals(members, cluster.status().members());
-    cluster.patch("{\"pod\": {\"affinity\": null}}");
-    cluster.awaitSettled(3);
-  }
-
-  @Test
-  @Order(3)
-  void aKilledNodeNeedsNoCommandAndHarmsNothingWhenItReturns() {
-    var node = ThreeNodes.AGENTS.getFirst();
-    var pod = podOn(node);
-    var before = cluster.status();
-    var checker = checker();
-    cluster.moveLeader(pod);
-
-    NODES.kill(node);
-    var members = awaitReplacement(before, pod, node);
-    var pods = cluster.pods();
-    long term = cluster.term();
-
-    NODES.startAgain(node);
-    NODES.awaitReady(node);
-    cluster.awaitSaid("AtRisk", "MajorityOnOneNode", "delete the pod");
-    cluster.awaitSettled(3);
-    assertEquals(members, cluster.status().members());
-    assertEquals(pods, cluster.pods());
-    assertEquals(term, cluster.term());
-    System.out.println("node with a local volume killed: " + checker.finishAfterOutage());
-
-    cluster.loseVolumes(pod);
-    cluster.await("the advice was followed", s -> !s.members().containsValue(members.get(pod)));
-    cluster.awaitSettled(3);
-    assertEquals(node, cluster.nodes().get(pod));
   }
 
   @Test
   @Order(4)
+  void aMoveWaitsForAFourthNodeAndEndsSpread() {
+    var members = cluster.status().members();
+    var checker = checker();
+    var fewestVoters = cluster.watchVoters();
+    cluster.patch("{\"storage\": {\"storageClassName\": \"%s\"}}".formatted(OTHER));
+    assertEquals(members, cluster.awaitSaid("Stalled", "NoFreeNode", "add one").members());
+    NODES.addFourth();
+    cluster.awaitSettled(3);
+    assertEquals(3, fewestVoters.getAsInt());
+    assertEquals(
+        String.join(" ", OTHER, OTHER, OTHER),
+        SCENARIO.kubectl("get pvc --output jsonpath='{.items[*].spec.storageClassName}'"));
+    assertSpread();
+    System.out.println("moved to other local volumes: " + checker.finish());
+  }
+
+  @Test
+  @Order(5)
+  void aKilledNodeNeedsNoCommandAndHarmsNothingWhenItReturns() {
+    var node = usedAgent();
+    var pod = podOn(node);
+    var before = cluster.status();
+    var checker = checker();
+    cluster.moveLeader(pod);
+    NODES.kill(node);
+    awaitSpare(before, pod);
+
+    NODES.startAgain(node);
+    NODES.awaitReady(node);
+    cluster.awaitSettled(3);
+    assertNotEquals(before.members().get(pod), cluster.status().members().get(pod));
+    assertSpread();
+    System.out.println("node with a local volume killed: " + checker.finishAfterOutage());
+  }
+
+  @Test
+  @Order(6)
   void aMemberThatStillRunsIsReplacedAfterItsNodeObjectWasDeleted() {
-    var node = ThreeNodes.AGENTS.getLast();
+    var node = usedAgent();
     var pod = podOn(node);
     var before = cluster.status();
     var uid = cluster.pods().get(pod);
     var checker = checker();
     cluster.patch("{\"replaceUnreachableAfter\": \"never\"}");
-
-    Map<String, String> members;
     NODES.cutOff(node);
     try {
       cluster.awaitSaid("Degraded", "NodeUnreachable", "is never");
@@ -165,12 +219,11 @@ class DeadMachineIT {
           now -> now != null && !now.equals(uid));
       assertEquals(before.members(), cluster.status().members());
       cluster.patch("{\"replaceUnreachableAfter\": \"15s\"}");
-      members = awaitReplacement(before, pod, node);
+      awaitSpare(before, pod);
     } finally {
       NODES.reconnect(node);
     }
     System.out.println("node cut off and deleted: " + checker.finishAfterOutage());
-    cluster.awaitSettled(3);
-    assertEquals(members, cluster.status().members());
+    assertFalse(cluster.status().members().containsValue(before.members().get(pod)));
   }
 }

@@ -141,11 +141,11 @@ abstract class InvalidSpecChecks {
     var made =
         SCENARIO.kubectl(
             """
-            create --dry-run=server --output jsonpath='{.spec.replicas} {.spec.storage.size}' -f - <<'END'
+            create --dry-run=server --output jsonpath='{.spec.replicas} {.spec.storage.whenDeleted}' -f - <<'END'
             {"apiVersion": "kelvin.dev/v1alpha1", "kind": "KvCluster", "metadata": {"name": "bare"}}
             END
             """);
-    assertEquals("3 10Gi", made);
+    assertEquals("3 Retain", made);
   }
 
   @Test

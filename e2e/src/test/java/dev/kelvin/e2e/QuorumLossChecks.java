@@ -33,7 +33,8 @@ abstract class QuorumLossChecks {
     assertFalse(said.is("Available"));
     var todo = said.condition("Degraded").message();
     System.out.println("two of three volumes are lost: " + todo);
-    assertTrue(todo.contains("survivor: " + survivor), todo);
+    assertTrue(todo.contains(survivor + " has the most data"), todo);
+    assertFalse(todo.contains("spec.recovery"), "that advice comes only after minutes: " + todo);
 
     var took = Stopwatch.start();
     recover("night", survivor);

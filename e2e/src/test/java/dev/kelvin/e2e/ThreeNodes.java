@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -31,6 +32,9 @@ final class ThreeNodes implements BeforeAllCallback, AfterAllCallback {
   static final List<String> AGENTS = List.of("machine-1", "machine-2");
   static final List<String> NODES = List.of(SERVER, AGENTS.getFirst(), AGENTS.getLast());
 
+  /** Has volumes from the start, and is a node only after {@link #addFourth}. */
+  static final String FOURTH = "machine-3";
+
   /** Has volumes that follow their pods. */
   static final String STORAGE_CLASS = "follows";
 
@@ -41,6 +45,8 @@ final class ThreeNodes implements BeforeAllCallback, AfterAllCallback {
   private final String volume = "kelvin-e2e-" + UUID.randomUUID();
   private final List<Runnable> stops = new ArrayList<>();
   private final Map<String, String> containers = new HashMap<>();
+  private final String token = UUID.randomUUID().toString();
+  private Network network;
   private Kubernetes kubernetes;
 
   Kubernetes kubernetes() {
@@ -69,9 +75,8 @@ final class ThreeNodes implements BeforeAllCallback, AfterAllCallback {
     var docker = DockerClientFactory.instance().client();
     docker.createVolumeCmd().withName(volume).exec();
     stops.add(() -> docker.removeVolumeCmd(volume).exec());
-    var network = Network.newNetwork();
+    network = Network.newNetwork();
     stops.add(network::close);
-    var token = UUID.randomUUID().toString();
     var server =
         Kubernetes.k3s()
             .withNetwork(network)
@@ -79,20 +84,27 @@ final class ThreeNodes implements BeforeAllCallback, AfterAllCallback {
             .withEnv("K3S_TOKEN", token)
             .withCreateContainerCmdModifier(machine(SERVER));
     start(SERVER, server);
-    for (var name : AGENTS) {
-      start(
-          name,
-          new GenericContainer<>(Kubernetes.k3sImage())
-              .withNetwork(network)
-              .withCommand("agent")
-              .withEnv(Map.of("K3S_URL", "https://%s:6443".formatted(SERVER), "K3S_TOKEN", token))
-              .withPrivilegedMode(true)
-              .withTmpFs(Map.of("/run", "", "/var/run", ""))
-              .withCreateContainerCmdModifier(machine(name)));
-    }
+    AGENTS.forEach(this::startAgent);
     kubernetes = new Kubernetes(Kubernetes.kubeconfig(server));
     Parallel.run(NODES.size(), NODES.size(), i -> complete(NODES.get(i)));
     addStorageClass(STORAGE_CLASS, false);
+  }
+
+  private void startAgent(String name) {
+    start(
+        name,
+        new GenericContainer<>(Kubernetes.k3sImage())
+            .withNetwork(network)
+            .withCommand("agent")
+            .withEnv(Map.of("K3S_URL", "https://%s:6443".formatted(SERVER), "K3S_TOKEN", token))
+            .withPrivilegedMode(true)
+            .withTmpFs(Map.of("/run", "", "/var/run", ""))
+            .withCreateContainerCmdModifier(machine(name)));
+  }
+
+  void addFourth() {
+    startAgent(FOURTH);
+    complete(FOURTH);
   }
 
   /** Waits until a container is a node, and gives it the images. */
@@ -139,7 +151,7 @@ final class ThreeNodes implements BeforeAllCallback, AfterAllCallback {
         """
             .formatted(name, local ? "WaitForFirstConsumer" : "Immediate"));
     var paths = new ArrayList<String>();
-    for (var node : NODES) {
+    for (var node : Stream.concat(NODES.stream(), Stream.of(FOURTH)).toList()) {
       var affinity =
           "{required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [%s]}]}]}}"
               .formatted(node);
@@ -198,7 +210,7 @@ final class ThreeNodes implements BeforeAllCallback, AfterAllCallback {
     exec(node, "iptables -t mangle -D PREROUTING -i eth0 -j DROP");
   }
 
-  private void exec(String node, String command) {
+  void exec(String node, String command) {
     kubernetes.shell().run("docker exec %s %s".formatted(containers.get(node), command));
   }
 

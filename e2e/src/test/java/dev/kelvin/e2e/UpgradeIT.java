@@ -15,10 +15,10 @@ import org.junit.jupiter.api.parallel.Isolated;
 class UpgradeIT {
   @RegisterExtension static final Scenario SCENARIO = new Scenario();
 
-  private static final String RELEASE_COMMIT = "903562b5";
+  static final String RELEASE_COMMIT = "903562b5";
 
   /** What that release calls itself. */
-  private static final String RELEASE_TAG = "0.6.0-SNAPSHOT";
+  static final String RELEASE_TAG = "0.6.0-SNAPSHOT";
 
   /**
    * Without its Job, Helm does not wait for one cluster after the other. Without a share of the

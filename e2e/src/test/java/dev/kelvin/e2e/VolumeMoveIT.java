@@ -70,14 +70,54 @@ class VolumeMoveIT {
     assertEquals(before.members(), cluster.status().members());
     assertEquals(pods, cluster.pods());
 
+    var fewestVoters = cluster.watchVoters();
     storage(cluster, "storageClassName", '"' + OTHER + '"');
+    var moving =
+        cluster.await(
+            "one member has moved",
+            s ->
+                !s.members().values().containsAll(before.members().values())
+                    && s.readyReplicas() == 4);
+    Killer.kill(SCENARIO, moving.leader());
     cluster.awaitSettled(3);
+    assertEquals(3, fewestVoters.getAsInt());
     awaitVolumes("three", Collections.nCopies(3, OTHER + " " + (1024 << 20)));
     var after = cluster.status();
     assertEquals(before.clusterId(), after.clusterId());
     assertTrue(Collections.disjoint(before.members().values(), after.members().values()));
-    assertEquals(3, cluster.events("MemberRemoved").size());
     System.out.println("three members moved: " + checker.finish());
+    cluster.delete();
+  }
+
+  @Test
+  void aHelmUpgradeWithoutValuesAndAnOldManifestChangeNoVolume() {
+    var helm =
+        "helm upgrade --install forgot charts/kelvin-cluster --namespace " + SCENARIO.namespace();
+    var shell = Kubernetes.get().shell();
+    shell.run(
+        "%s --set storage.size=20Gi,storage.storageClassName=%s,replaceUnreachableAfter=never,resources.requests.cpu=50m,tls.enabled=false,auth.enabled=false"
+            .formatted(helm, OTHER),
+        Duration.ofMinutes(10));
+    var cluster = new Cluster(SCENARIO, "forgot");
+    var members = cluster.status().members();
+    var uids =
+        "get pvc --selector %s=forgot --output jsonpath={.items[*].metadata.uid}"
+            .formatted(Cluster.INSTANCE);
+    var claims = SCENARIO.kubectl(uids);
+
+    // Without values, Helm would reuse those of the last release.
+    shell.run(helm + " --reset-values --timeout 10m", Duration.ofMinutes(10));
+    cluster.awaitSettled(3);
+    assertEquals("", SCENARIO.kubectl("get kv forgot --output jsonpath={.spec.storage.size}"));
+    cluster.wipeStatus();
+    cluster.awaitSettled(3);
+    storage(cluster, "size", "\"10Gi\"");
+    cluster.awaitSaid("AtRisk", "SizeKept", "keep their 20Gi");
+    cluster.awaitSettled(3);
+    assertEquals("never", cluster.field("kept.replaceUnreachableAfter"));
+    assertEquals(Collections.nCopies(3, OTHER + " " + (20L << 30)), volumes("forgot"));
+    assertEquals(claims, SCENARIO.kubectl(uids));
+    assertEquals(members, cluster.status().members());
     cluster.delete();
   }
 
@@ -92,7 +132,8 @@ class VolumeMoveIT {
     var checker = Checker.startWithPassword(SCENARIO, "one");
 
     cluster.patch(
-        "{\"storage\": {\"size\": \"512Mi\", \"storageClassName\": \"%s\"}}".formatted(OTHER));
+        "{\"storage\": {\"size\": \"512Mi\", \"allowShrink\": true, \"storageClassName\": \"%s\"}}"
+            .formatted(OTHER));
     cluster.awaitSettled(1);
     awaitVolumes("one", List.of(OTHER + " " + (512 << 20)));
     assertEquals(id, cluster.status().clusterId());

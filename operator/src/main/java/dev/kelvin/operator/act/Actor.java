@@ -24,6 +24,7 @@ import dev.kelvin.operator.report.Records;
 import dev.kelvin.operator.report.Reporter;
 import dev.kelvin.proto.care.Snapshot;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
@@ -72,7 +73,7 @@ public final class Actor {
       case Step.Wait _ -> {
         if (!facts.wanted().paused()) {
           objects.keepAuthority(seen);
-          objects.markAccess(seen, facts);
+          objects.markRecords(seen, facts);
           if (seen.pods().stream().anyMatch(PeerToken::isMounted)
               && seen.answers().values().stream().anyMatch(Answer.Unreachable.class::isInstance)) {
             // Closed nodes do not answer if somebody has deleted the token.
@@ -160,10 +161,14 @@ public final class Actor {
       case Step.Wake(int size) -> objects.scale(seen, size, null);
       case Step.ForceDeletePod(int ordinal, var uid) -> objects.forceDeletePod(names, ordinal, uid);
       case Step.DeleteClaim(var claim, _) -> objects.deleteClaim(names, claim);
-      case Step.MarkOversized(var claim, long bytes) ->
-          objects.annotateClaim(names, claim, Map.of(Names.OVERSIZED, Long.toString(bytes)));
+      case Step.MarkSpare(var claim, boolean spare) ->
+          objects.annotateClaim(
+              names, claim, Collections.singletonMap(Names.SPARE, spare ? "true" : null));
       case Step.MarkAbandoned(var claim, long id) ->
-          objects.annotateClaim(names, claim, Map.of(Names.ABANDONED, Records.hex(id)));
+          objects.annotateClaim(
+              names,
+              claim,
+              Collections.singletonMap(Names.ABANDONED, id == 0 ? null : Records.hex(id)));
       case Step.GrowVolume(var claim, long bytes) -> objects.growClaim(names, claim, bytes);
       case Step.RenewStatefulSet _ -> objects.orphanStatefulSet(seen);
       case Step.LabelLeader(int ordinal) -> objects.labelLeader(seen, ordinal);
@@ -191,38 +196,10 @@ public final class Actor {
   /** What the status records after a step. */
   static Recorded recorded(Recorded before, Step step) {
     return switch (step) {
-      case Step.RecordFounding(var founding) ->
-          new Recorded(
-              Optional.of(founding),
-              before.recovery(),
-              before.operation(),
-              before.auth(),
-              before.position(),
-              before.skipped());
-      case Step.AdoptFounding(var founding) ->
-          new Recorded(
-              Optional.of(founding),
-              before.recovery(),
-              before.operation(),
-              before.auth(),
-              before.position(),
-              before.skipped());
-      case Step.RecordRecovery(var recovery) ->
-          new Recorded(
-              before.founding(),
-              Optional.of(recovery),
-              before.operation(),
-              before.auth(),
-              before.position(),
-              before.skipped());
-      case Step.RecordAuth(var managed) ->
-          new Recorded(
-              before.founding(),
-              before.recovery(),
-              before.operation(),
-              managed,
-              before.position(),
-              before.skipped());
+      case Step.RecordFounding(var founding) -> before.with(founding);
+      case Step.AdoptFounding(var founding) -> before.with(founding);
+      case Step.RecordRecovery(var recovery) -> before.with(recovery);
+      case Step.RecordAuth(var managed) -> before.withAuth(managed);
       default -> before;
     };
   }

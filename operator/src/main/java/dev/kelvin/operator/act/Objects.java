@@ -128,8 +128,10 @@ public final class Objects {
     }
   }
 
-  /** Copies the record of access to what can outlast the status, or the KvCluster. */
-  void markAccess(Observation seen, Facts facts) {
+  /**
+   * Copies what omitted fields keep to the objects that can outlast the status or the KvCluster.
+   */
+  void markRecords(Observation seen, Facts facts) {
     var founding = facts.recorded().founding().map(Founding::clusterId);
     var names = Children.names(seen.cluster());
     var claims =
@@ -138,21 +140,24 @@ public final class Objects {
             .filter(claim -> claim.founding().map(Founding::clusterId).equals(founding))
             .map(claim -> names.claim(claim.ordinal()))
             .toList();
-    var mark = Effective.of(seen.cluster()).access().mark();
+    var effective = Effective.of(seen.cluster());
+    var marks =
+        Map.of(
+            Names.ACCESS,
+            effective.access().mark(),
+            Names.KEPT,
+            Serialization.asJson(effective.kept()));
     Stream.<HasMetadata>concat(
             Stream.ofNullable(seen.statefulSet()).filter(set -> Children.isOf(seen.cluster(), set)),
             seen.claims().stream().filter(claim -> claims.contains(claim.getMetadata().getName())))
-        .filter(object -> !mark.equals(object.getMetadata().getAnnotations().get(Names.ACCESS)))
+        .filter(
+            object ->
+                !object.getMetadata().getAnnotations().entrySet().containsAll(marks.entrySet()))
         .forEach(
             object ->
                 client
                     .resource(object)
-                    .patch(
-                        MARK,
-                        metadata(
-                            object.getMetadata().getUid(),
-                            "annotations",
-                            Map.of(Names.ACCESS, mark))));
+                    .patch(MARK, metadata(object.getMetadata().getUid(), "annotations", marks)));
   }
 
   /**

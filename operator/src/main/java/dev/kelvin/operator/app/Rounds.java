@@ -214,7 +214,7 @@ final class Rounds {
           clock.instant());
       return Optional.of(IDLE);
     }
-    var recorded = withAccess(cluster.get(), course);
+    var recorded = withRecords(cluster.get(), course);
     // This comes before the observation, because a webhook may be slow, and the step has to follow
     // the observation at once.
     if (!Effective.of(recorded).paused()) {
@@ -356,13 +356,15 @@ final class Rounds {
     }
   }
 
-  /** Records who gets into the cluster. Nothing else is written before that. */
-  private KvCluster withAccess(KvCluster cluster, Course course) {
+  /** Records what the omitted fields of the spec keep. Nothing else is written before that. */
+  private KvCluster withRecords(KvCluster cluster, Course course) {
     try {
-      var written = reporter.access(cluster, observer.access(cluster), clock.instant());
-      if (Access.recorded(written).isEmpty()) {
+      var written =
+          reporter.records(
+              cluster, observer.access(cluster), observer.kept(cluster), clock.instant());
+      if (Access.recorded(written).isEmpty() || written.getStatus().kept() == null) {
         throw new IllegalArgumentException(
-            "the CRD has no status.access: apply the CRDs of this release");
+            "the CRD lacks fields of the status: apply the CRDs of this release");
       }
       return written;
     } catch (IllegalArgumentException e) {

@@ -8,8 +8,10 @@ import dev.kelvin.operator.crd.FromBackup;
 import dev.kelvin.operator.crd.FromEtcd;
 import dev.kelvin.operator.crd.InheritedMetadata;
 import dev.kelvin.operator.crd.IssuerReference;
+import dev.kelvin.operator.crd.KeptStatus;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.crd.KvClusterSpec;
+import dev.kelvin.operator.crd.KvClusterStatus;
 import dev.kelvin.operator.crd.MemberMemory;
 import dev.kelvin.operator.crd.Metrics;
 import dev.kelvin.operator.crd.Network;
@@ -30,8 +32,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The spec of a cluster. A field that is not set has its default, or the value of the {@link
- * Access} that is on record.
+ * The spec of a cluster. A field that is not set has its default, or the value that is on record in
+ * {@link Access} or {@link KeptStatus}.
  */
 public final class Effective {
   private static final KvClusterSpec EMPTY =
@@ -39,7 +41,7 @@ public final class Effective {
           null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
           null, null, null, null, null, null, null, null, null, null);
   private static final Storage STORAGE =
-      new Storage("10Gi", null, null, Storage.AfterUse.Retain, Storage.AfterUse.Retain);
+      new Storage(null, null, null, Storage.AfterUse.Retain, Storage.AfterUse.Retain, null);
   private static final PodExtras POD =
       new PodExtras(
           null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
@@ -54,12 +56,15 @@ public final class Effective {
       Access.of(Mode.OFF, Tls.ClientCertificates.User, false, false);
 
   private final KvClusterSpec spec;
+  private final KeptStatus kept;
   private final boolean defaultResources;
   private final MemberMemory memory;
   private final Supplier<Access> access;
 
   private Effective(KvCluster cluster) {
     spec = Objects.requireNonNullElse(cluster.getSpec(), EMPTY);
+    kept =
+        Optional.ofNullable(cluster.getStatus()).map(KvClusterStatus::kept).orElse(KeptStatus.NONE);
     defaultResources = cluster.defaultResources();
     memory = cluster.memory();
     access = Suppliers.memoize(() -> Access.recorded(cluster).orElse(UNRECORDED).with(spec));
@@ -114,12 +119,44 @@ public final class Effective {
   public Storage storage() {
     var s = Objects.requireNonNullElse(spec.storage(), STORAGE);
     return new Storage(
-        // Kubernetes writes 2GiB as 2Gi.
-        Objects.requireNonNullElse(s.size(), STORAGE.size()).replace("B", ""),
-        s.storageClassName(),
+        size(),
+        Optional.ofNullable(s.storageClassName()).orElse(kept.storageClassName()),
         s.ephemeral(),
         Objects.requireNonNullElse(s.whenScaled(), STORAGE.whenScaled()),
-        Objects.requireNonNullElse(s.whenDeleted(), STORAGE.whenDeleted()));
+        Objects.requireNonNullElse(s.whenDeleted(), STORAGE.whenDeleted()),
+        null);
+  }
+
+  public boolean allowShrink() {
+    return spec.storage() != null && Boolean.TRUE.equals(spec.storage().allowShrink());
+  }
+
+  private String size() {
+    var size = givenSize();
+    if (kept.size() == null) {
+      return size.orElse("10Gi");
+    }
+    return size.filter(s -> allowShrink() || bytes(s) >= bytes(kept.size())).orElse(kept.size());
+  }
+
+  /** The size in the spec, which does not count if it would shrink the volumes unasked. */
+  public Optional<String> givenSize() {
+    // Kubernetes writes 2GiB as 2Gi.
+    return Optional.ofNullable(spec.storage()).map(Storage::size).map(s -> s.replace("B", ""));
+  }
+
+  public static long bytes(String size) {
+    return Quantity.getAmountInBytes(new Quantity(size)).longValue();
+  }
+
+  /** The record in the status, with the fields that need no volume to count. */
+  public KeptStatus kept() {
+    return new KeptStatus(
+        ephemeral() ? size() : kept.size(),
+        kept.storageClassName(),
+        kept.unfinishedEdits(),
+        Optional.ofNullable(spec.replaceUnreachableAfter())
+            .orElse(Objects.requireNonNullElse(kept.replaceUnreachableAfter(), "10m")));
   }
 
   public boolean ephemeral() {
@@ -127,17 +164,17 @@ public final class Effective {
   }
 
   public long storageBytes() {
-    return Quantity.getAmountInBytes(new Quantity(storage().size())).longValue();
+    return bytes(storage().size());
   }
 
-  /** Empty if the spec names none. */
+  /** Empty for the default class. */
   public String storageClass() {
     return Objects.requireNonNullElse(storage().storageClassName(), "");
   }
 
   /** Empty for never. */
   public Optional<Duration> replaceUnreachableAfter() {
-    return Optional.of(Objects.requireNonNullElse(spec.replaceUnreachableAfter(), "10m"))
+    return Optional.of(kept().replaceUnreachableAfter())
         .filter(time -> !time.equals("never"))
         .map(time -> Duration.parse("PT" + time));
   }

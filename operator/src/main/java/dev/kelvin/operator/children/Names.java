@@ -39,13 +39,16 @@ public record Names(String cluster, String namespace) {
   /** Annotation of the StatefulSet and of each volume claim: the {@link Access#mark}. */
   public static final String ACCESS = "kelvin.dev/access";
 
-  /** Annotation of a volume claim: the bytes that it requested when the spec asked for fewer. */
-  public static final String OVERSIZED = "kelvin.dev/oversized";
+  /** Annotation of the StatefulSet and of each volume claim: {@code status.kept} in JSON. */
+  public static final String KEPT = "kelvin.dev/kept";
 
-  /**
-   * Annotation of a volume claim: the ID of the cluster that has given it up, because its
-   * Kubernetes node was unreachable.
-   */
+  /** Annotation of the KvCluster: the ID of a member that is to be replaced. */
+  public static final String REPLACE = "kelvin.dev/replace";
+
+  /** Annotation of a volume claim that was made for the spare of a replacement. */
+  public static final String SPARE = "kelvin.dev/spare";
+
+  /** Annotation of a volume claim: the ID of the cluster that has given it up for a replacement. */
   public static final String ABANDONED = "kelvin.dev/abandoned";
 
   /** Annotation of a volume claim: its own UID. A claim that was restored has another one. */

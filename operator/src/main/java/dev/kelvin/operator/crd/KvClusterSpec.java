@@ -136,6 +136,6 @@ public record KvClusterSpec(
         @Pattern("^[0-9a-f]{16}$")
         String standbyTimeline,
     @JsonPropertyDescription(
-            "How long the Kubernetes node of a member may be unreachable before the member is replaced on another one, and its volume claim is deleted. For example 90s, 30m or 2h, or never. All other voters must be healthy, and the operator needs the right to list Kubernetes nodes. Default: 10m.")
+            "How long the Kubernetes node of a member may be unreachable before the member is replaced on another one, and its volume claim is deleted. For example 90s, 30m or 2h, or never. A cordoned node is waited for. The operator needs the right to list Kubernetes nodes. If you remove this field, its value stays. Default for a new cluster: 10m.")
         @Pattern("^(never|[1-9][0-9]{0,4}[smh])$")
         String replaceUnreachableAfter) {}

@@ -19,7 +19,7 @@ public record KvClusterStatus(
     @JsonPropertyDescription("Generation of the spec that this status describes.")
         Long observedGeneration,
     @JsonPropertyDescription(
-            "Ready: the cluster matches its spec, and serves unless it hibernates. Available: clients can read and write, or only read if the cluster is no primary. Progressing: an operation is in progress. Degraded: something is wrong; the message says what, and what to do. Stalled: the operator cannot continue until somebody does something. AtRisk: the cluster works, but somebody should act soon. Hibernated: the pods are stopped, as spec.hibernate asks.")
+            "Ready: the cluster matches its spec, and serves unless it hibernates. Available: clients can read and write, or only read if the cluster is no primary; Unknown if only the operator gets no answer. Progressing: an operation is in progress. Degraded: something is wrong; the message says what, and what to do. Stalled: the operator cannot continue until somebody does something. AtRisk: the cluster works, but somebody should act soon. Hibernated: the pods are stopped, as spec.hibernate asks.")
         List<Condition> conditions,
     @JsonPropertyDescription("Number of pods of the StatefulSet.") @StatusReplicas Integer replicas,
     @JsonPropertyDescription("Number of healthy voters.") Integer readyReplicas,
@@ -30,7 +30,8 @@ public record KvClusterStatus(
     @JsonPropertyDescription("Version that the members run. If they differ, the lowest one.")
         String version,
     @JsonPropertyDescription("ID of the cluster, in hexadecimal.") String clusterId,
-    @JsonPropertyDescription("The members, as the leader knows them.") List<MemberStatus> members,
+    @JsonPropertyDescription("The members, as the leader knows them, or as they were last known.")
+        List<MemberStatus> members,
     @JsonPropertyDescription("The operation in progress.") OperationStatus operation,
     @JsonPropertyDescription(
             "How the cluster was created. The operator records this before it creates the cluster, and never creates a second one.")
@@ -58,6 +59,9 @@ public record KvClusterStatus(
             "What the cluster has for tls, auth, network and tenantNamespaces, in JSON. It counts for each of their fields that the spec lacks.")
         String access,
     @JsonPropertyDescription(
+            "What counts for storage.size, storage.storageClassName and replaceUnreachableAfter if the spec lacks them.")
+        KeptStatus kept,
+    @JsonPropertyDescription(
             "Primary: the cluster takes writes. Standby: it follows the backup of another cluster. Fenced: it was the primary until a failover.")
         String role,
     @JsonPropertyDescription("The state of a cluster that is or was a standby.")
@@ -80,7 +84,7 @@ public record KvClusterStatus(
       @JsonPropertyDescription("ID of the member, in hexadecimal.") String id,
       @JsonPropertyDescription("Leader, Follower or Learner.") Role role,
       @JsonPropertyDescription(
-              "Whether the leader hears from the member, and the member has caught up and answers.")
+              "Whether the leader hears from the member, and the member has caught up. False while no leader is known.")
           Boolean healthy,
       @JsonPropertyDescription("Number of log entries that the member is behind the leader.")
           Long lag,

@@ -19,13 +19,12 @@ import io.fabric8.generator.annotation.ValidationRule;
     message = "storage.storageClassName is for volumes; leave it away with storage.ephemeral")
 public record Storage(
     @JsonPropertyDescription(
-            "Size of each member's volume, or of its ephemeral storage. The members refuse writes before they exceed it. Volumes grow if their storage class allows it. Otherwise, and for a smaller size, the members move to new volumes one at a time. A smaller size must be at least three times that of the store.")
-        @Default("10Gi")
+            "Size of each member's volume, or of its ephemeral storage. The members refuse writes before they exceed it. Volumes grow if their storage class allows it. Otherwise the members move to new volumes one at a time. A smaller size needs allowShrink. If you remove this field, the size stays. Default for a new cluster: 10Gi.")
         @Size(min = 1, max = 32)
         @Pattern(NodeSettings.BYTES)
         String size,
     @JsonPropertyDescription(
-            "Storage class of the volumes. If you change it, the members move to new volumes one at a time, and the old claims are deleted. Without this field, existing volumes stay, and new ones have the default class of the Kubernetes cluster.")
+            "Storage class of the volumes. If you change it, the members move to new volumes one at a time, and the old claims are deleted. If you remove this field, the class stays. A new cluster without it has the default class of the Kubernetes cluster.")
         @Size(min = 1, max = 253)
         @Pattern("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
         String storageClassName,
@@ -39,7 +38,10 @@ public record Storage(
     @JsonPropertyDescription(
             "What happens to the volume claims when the KvCluster is deleted: Retain or Delete. A new KvCluster with the same name continues with the data in retained claims.")
         @Default("Retain")
-        AfterUse whenDeleted) {
+        AfterUse whenDeleted,
+    @JsonPropertyDescription(
+            "If true, a smaller size moves the members to smaller volumes. That size must be at least three times that of the store. Default: false, so that an old manifest shrinks nothing.")
+        Boolean allowShrink) {
 
   /** Storage without a volume. Its data is lost with the pod. */
   public enum Ephemeral {

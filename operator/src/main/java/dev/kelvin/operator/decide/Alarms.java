@@ -5,7 +5,6 @@ import dev.kelvin.operator.facts.NodeStatus.Alarm;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -31,18 +30,6 @@ public final class Alarms {
   private static final int NAMES = 7;
 
   private Alarms() {}
-
-  /**
-   * A problem that the status reports.
-   *
-   * @param reason reason of the condition, in CamelCase
-   * @param message explanation for people
-   */
-  record Trouble(String reason, String message) {
-    Optional<Step> await() {
-      return Optional.of(new Step.Wait(reason, message));
-    }
-  }
 
   /** The most serious problem comes last. */
   static List<Trouble> of(View view) {

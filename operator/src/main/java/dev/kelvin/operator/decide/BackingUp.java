@@ -1,6 +1,5 @@
 package dev.kelvin.operator.decide;
 
-import dev.kelvin.operator.decide.Alarms.Trouble;
 import dev.kelvin.operator.facts.Task;
 import dev.kelvin.operator.facts.Tasks;
 import dev.kelvin.operator.facts.WriterStatus;

@@ -4,6 +4,7 @@ import dev.kelvin.operator.facts.Answer;
 import dev.kelvin.operator.facts.NodeStatus.State;
 import dev.kelvin.operator.facts.Pod;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 
@@ -35,7 +36,7 @@ final class BrokenPods implements Concern {
 
   /**
    * Whether a pod does not work. If it runs, only a long silence counts, because the cause may be
-   * the operator's own connection.
+   * the operator's own connection. Without a leader, the outage must have lasted as long.
    */
   private static boolean broken(View view, Pod pod) {
     if (pod.node()
@@ -47,7 +48,17 @@ final class BrokenPods implements Concern {
       return true;
     }
     return pod.answer() instanceof Answer.Unreachable(var since)
-        && (!pod.running() || Duration.between(since, view.now()).compareTo(PATIENCE) > 0);
+        && (!pod.running()
+            || (hasLasted(view, since)
+                && (view.serving().isPresent()
+                    || view.facts()
+                        .unavailableSince()
+                        .filter(t -> hasLasted(view, t))
+                        .isPresent())));
+  }
+
+  private static boolean hasLasted(View view, Instant since) {
+    return Duration.between(since, view.now()).compareTo(PATIENCE) > 0;
   }
 
   private static boolean mayGo(View view, Pod pod) {

@@ -1,6 +1,5 @@
 package dev.kelvin.operator.decide;
 
-import dev.kelvin.operator.decide.Alarms.Trouble;
 import dev.kelvin.operator.facts.Answer;
 import dev.kelvin.operator.facts.Tls.Certificates;
 import dev.kelvin.operator.facts.Tls.Mode;

@@ -99,7 +99,9 @@ final class Children implements Concern {
       return 0;
     }
     int pods = view.leader().isPresent() ? 0 : size(view);
-    int voters = Math.max(Math.max(view.voters().size(), view.goal()), pods);
+    // A spare that is pending must not keep every Kubernetes node from being drained.
+    int goal = view.memberAt(view.size()).isPresent() ? view.goal() : view.size();
+    int voters = Math.max(Math.max(view.voters().size(), goal), pods);
     // A drain would take the only volume with it.
     return voters > 1 || view.losesVolume(0) ? View.majority(voters) : 0;
   }

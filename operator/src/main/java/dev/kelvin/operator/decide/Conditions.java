@@ -1,6 +1,5 @@
 package dev.kelvin.operator.decide;
 
-import dev.kelvin.operator.decide.Alarms.Trouble;
 import dev.kelvin.operator.decide.Condition.Type;
 import dev.kelvin.operator.facts.Operation;
 import dev.kelvin.operator.facts.Operation.Kind;
@@ -18,7 +17,29 @@ import java.util.stream.Collectors;
  * Derives the conditions in the status. They are for people, for {@code kubectl wait}, and for
  * tools that treat all resources alike. Helm, Flux and Argo CD use Ready and Stalled.
  */
-final class Conditions {
+public final class Conditions {
+  /**
+   * With these reasons, the condition Degraded causes an event: something is refused that the
+   * cluster or the operator needs, a password is missing, or data is in danger.
+   */
+  public static final Set<String> SERIOUS =
+      Set.of(
+          Refusal.Reason.NAME_TAKEN.word(),
+          Refusal.Reason.REFUSED.word(),
+          Condition.PODS_NOT_CREATED,
+          Condition.PODS_NOT_RUNNING,
+          Migrating.FAILS,
+          Migrating.CUTOVER_FAILED,
+          Authentication.PASSWORD_MISSING,
+          Authentication.LOGIN_REFUSED,
+          Damage.REASON,
+          Volumes.BEING_DELETED,
+          Outages.UNREACHABLE,
+          Spare.NO_FREE_NODE,
+          BackingUp.FAILS,
+          BackingUp.RESTORE_FAILS,
+          LastBackup.FAILS);
+
   /** The reasons to wait that last until a person does something. */
   private static final Set<String> UP_TO_PEOPLE =
       Set.of(
@@ -28,9 +49,12 @@ final class Conditions {
           Adoption.STATEFUL_SET_STAYS,
           "DataWouldBeLost",
           Refusal.Reason.NAME_TAKEN.word(),
-          Volumes.TOO_MUCH_DATA,
+          Misfits.TOO_MUCH_DATA,
+          Misfits.WOULD_SHRINK,
+          Spare.NO_FREE_NODE,
+          OtherHistories.REASON,
           Volumes.ALTERED,
-          Repair.DAMAGED,
+          Damage.REASON,
           OldRelease.REASON,
           UnusedSnapshot.REASON,
           Migrating.CUTOVER_FAILED,
@@ -135,23 +159,24 @@ final class Conditions {
           Type.AVAILABLE,
           true,
           "QuorumServes",
-          "%d of %d voters are healthy"
-              .formatted(voters.stream().filter(view::healthy).count(), voters.size()));
+          "%d of %d voters are healthy%s"
+              .formatted(
+                  voters.stream().filter(v -> view.healthy(v) || view.isOnlySilent(v)).count(),
+                  voters.size(),
+                  voters.size() < view.size() ? ", and the spec asks for " + view.size() : ""));
     }
-    if (view.outsideLeader().isPresent()) {
-      return new Condition(Type.AVAILABLE, true, "QuorumServes", Leadership.message(view));
+    if (view.ours().findAny().isEmpty() && unfounded(view)) {
+      return new Condition(Type.AVAILABLE, false, "NotFounded", "the cluster is not founded yet");
     }
-    if (view.ours().findAny().isEmpty()) {
-      return unfounded(view)
-          ? new Condition(Type.AVAILABLE, false, "NotFounded", "the cluster is not founded yet")
-          : new Condition(Type.AVAILABLE, false, "NoMemberAnswers", silence(view));
-    }
-    return new Condition(Type.AVAILABLE, false, Leadership.reason(view), Leadership.message(view));
+    var trouble = Quorum.trouble(view);
+    return view.outsideLeader().isPresent()
+        ? new Condition(Type.AVAILABLE, true, "QuorumServes", trouble.message())
+        : new Condition(
+            Type.AVAILABLE, false, !Quorum.mayServe(view), trouble.reason(), trouble.message());
   }
 
   private static boolean awaitsUsers(View view) {
-    return view.operation().filter(o -> o.kind() == Kind.FOUND).isPresent()
-        && Authentication.isPending(view);
+    return view.isDuring(Kind.FOUND) && Authentication.isPending(view);
   }
 
   private static boolean anyPodReady(View view) {
@@ -162,10 +187,6 @@ final class Conditions {
     return view.founding().isEmpty() || FoundingOnce.isToBeCarriedOut(view);
   }
 
-  private static String silence(View view) {
-    return "no member of cluster %s answers".formatted(View.hex(view.cluster()));
-  }
-
   private static Condition progressing(View view, Step step, Condition stalled) {
     if (view.wanted().paused()) {
       return new Condition(
@@ -173,7 +194,7 @@ final class Conditions {
           false,
           "Paused",
           view.operation()
-              .map(o -> "%s is paused by the spec".formatted(name(o)))
+              .map(o -> "%s: paused by the spec".formatted(name(o)))
               .orElse("paused by the spec; nothing is changed"));
     }
     if (stalled.holds()) {
@@ -182,7 +203,11 @@ final class Conditions {
     if (view.operation().isEmpty()) {
       return step instanceof Step.Wait(var reason, var message)
           ? new Condition(Type.PROGRESSING, false, reason, message)
-          : new Condition(Type.PROGRESSING, true, "Upkeep", "brings the children up to date");
+          : new Condition(
+              Type.PROGRESSING,
+              true,
+              "Upkeep",
+              "updates the Kubernetes objects and settings of the cluster");
     }
     var operation = view.operation().get();
     return new Condition(
@@ -197,7 +222,17 @@ final class Conditions {
   }
 
   private static String name(Operation operation) {
-    return "%s: %s".formatted(operation.kind().word(), operation.target());
+    var target = operation.target();
+    return switch (operation.kind()) {
+      case RECOVER -> "recovering as " + target;
+      case FOUND -> "bootstrapping the cluster";
+      case REPLACE -> "replacing the member of " + target;
+      case SCALE_UP, SCALE_DOWN -> "scaling to " + target;
+      case RESIZE -> "changing to " + target;
+      case ROLLOUT -> "updating the pods";
+      case MOVE -> "moving the members to new volumes";
+      case HIBERNATE -> "stopping the pods for a hibernation";
+    };
   }
 
   private static boolean overdue(View view) {
@@ -217,7 +252,7 @@ final class Conditions {
     var operation = view.operation().orElseThrow();
     return new Trouble(
         "DeadlineExceeded",
-        "%s made no step forward for %d minutes (%s)%s"
+        "%s: no progress for %d minutes (%s)%s"
             .formatted(
                 name(operation),
                 Operations.PATIENCE.toMinutes(),
@@ -271,10 +306,13 @@ final class Conditions {
     BackingUp.trouble(view.facts().tasks()).ifPresent(troubles::add);
     Migrating.trouble(view).ifPresent(troubles::add);
     Switching.trouble(view).ifPresent(troubles::add);
-    unwell(view).ifPresent(troubles::add);
+    troubles.addAll(ofVoters(view));
     troubles.addAll(Abstentions.troubles(view));
     troubles.addAll(refused(view, _ -> true));
-    var stopped = view.facts().pods().stream().filter(p -> !p.trouble().isEmpty()).toList();
+    var stopped =
+        view.facts().pods().stream()
+            .filter(p -> !p.trouble().isEmpty() && !Spare.isPending(view, p.ordinal()))
+            .toList();
     if (!stopped.isEmpty()) {
       troubles.add(
           new Trouble(
@@ -294,9 +332,9 @@ final class Conditions {
               "ForeignData", "with data of another cluster: " + String.join(", ", foreign)));
     }
     troubles.addAll(Volumes.troubles(view));
-    troubles.addAll(Evacuation.troubles(view));
+    troubles.addAll(Replacing.troubles(view));
 
-    Repair.trouble(view).ifPresent(troubles::add);
+    Damage.trouble(view).ifPresent(troubles::add);
     Certification.trouble(view).ifPresent(troubles::add);
     Authentication.trouble(view).ifPresent(troubles::add);
     troubles.addAll(Alarms.of(view));
@@ -309,11 +347,11 @@ final class Conditions {
       troubles.add(new Trouble(why, message));
     }
     if (view.serving().isEmpty() && view.ours().findAny().isPresent()) {
-      troubles.add(new Trouble(Leadership.reason(view), Leadership.message(view)));
+      troubles.add(Quorum.trouble(view));
     } else if (step instanceof Step.Wait(var why, var message) && UP_TO_PEOPLE.contains(why)) {
       troubles.add(new Trouble(why, message));
     } else if (view.ours().findAny().isEmpty() && !unfounded(view)) {
-      troubles.add(new Trouble("NoMemberAnswers", silence(view)));
+      troubles.add(Quorum.trouble(view));
     }
     if (troubles.isEmpty()) {
       return new Condition(
@@ -331,15 +369,36 @@ final class Conditions {
         troubles.stream().map(Trouble::message).distinct().collect(Collectors.joining("; ")));
   }
 
-  /** Only a leader knows which members are healthy. */
-  private static Optional<Trouble> unwell(View view) {
-    var ill = view.voters().stream().filter(v -> !view.healthy(v)).toList();
-    return ill.isEmpty() || view.serving().isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new Trouble(
-                "MembersUnhealthy",
-                "not healthy: "
-                    + ill.stream().map(view::describe).collect(Collectors.joining(", "))));
+  /** Only a leader knows who the voters are, and which of them are healthy. */
+  private static List<Trouble> ofVoters(View view) {
+    List<Trouble> troubles = new ArrayList<>();
+    if (view.serving().isEmpty()) {
+      return troubles;
+    }
+    var voters = view.voters();
+    var silent = voters.stream().filter(view::isOnlySilent).map(view::describe).toList();
+    if (!silent.isEmpty()) {
+      troubles.add(
+          new Trouble(
+              Quorum.UNREACHABLE,
+              "the leader hears from %s, but the operator gets no answer"
+                  .formatted(String.join(", ", silent))));
+    }
+    if (voters.size() < view.size()
+        && !view.isDuring(Kind.FOUND)
+        && !view.isDuring(Kind.SCALE_UP)) {
+      troubles.add(
+          new Trouble(
+              "TooFewVoters", "it has only %d of %d voters".formatted(voters.size(), view.size())));
+    }
+    var ill =
+        voters.stream()
+            .filter(v -> !view.healthy(v) && !view.isOnlySilent(v))
+            .map(view::describe)
+            .toList();
+    if (!ill.isEmpty()) {
+      troubles.add(new Trouble("MembersUnhealthy", "not healthy: " + String.join(", ", ill)));
+    }
+    return troubles;
   }
 }

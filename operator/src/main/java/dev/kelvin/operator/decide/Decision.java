@@ -17,9 +17,14 @@ public record Decision(
     Optional<Operation> operation,
     List<Condition> conditions,
     Summary summary) {
+  /**
+   * The reason to wait of a cluster that matches its spec, except for an upgrade that has to wait.
+   */
+  static final String UPGRADE_WAITS = "UpgradeWaits";
+
   /** The reasons to wait of a cluster that has nothing to do. */
   private static final Set<String> AT_REST =
-      Set.of("AsSpecified", "Paused", Decide.UPGRADE_WAITS, Hibernation.ASLEEP);
+      Set.of("AsSpecified", "Paused", UPGRADE_WAITS, Hibernation.ASLEEP);
 
   public Decision {
     conditions = List.copyOf(conditions);
@@ -27,6 +32,10 @@ public record Decision(
 
   /** Whether the cluster has nothing to do. */
   public boolean isAtRest() {
+    return isAtRest(step);
+  }
+
+  static boolean isAtRest(Step step) {
     return step instanceof Step.Wait(var reason, _) && AT_REST.contains(reason);
   }
 

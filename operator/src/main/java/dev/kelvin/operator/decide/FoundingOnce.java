@@ -62,8 +62,7 @@ final class FoundingOnce implements Concern {
       return View.wait("PodsStarting", "waiting for %s to start", view.pod(0));
     }
     if (node.get().state() != NodeStatus.State.WAITING) {
-      return View.wait(
-          "PodsStarting", "%s does not wait but is %s", view.pod(0), node.get().state());
+      return View.wait("PodsStarting", "waiting for %s to be ready for the bootstrap", view.pod(0));
     }
     if (lacksSnapshot(view, first.get())) {
       return renew(first.get());
@@ -77,7 +76,9 @@ final class FoundingOnce implements Concern {
    * cannot have data, unless somebody provided its volume.
    */
   private static Stream<Integer> mayHaveData(View view) {
-    int volumes = view.wanted().ephemeral() ? 0 : Children.size(view);
+    int pods = view.facts().statefulSet().map(StatefulSet::replicas).orElse(0);
+    int volumes =
+        view.wanted().ephemeral() ? 0 : Math.max(pods, showsSnapshot(view) ? 1 : view.goal());
     return Stream.concat(
         view.facts().pods().stream().filter(Pod::started).map(Pod::ordinal),
         view.facts().claims().stream()

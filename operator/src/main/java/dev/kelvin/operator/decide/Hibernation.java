@@ -1,6 +1,5 @@
 package dev.kelvin.operator.decide;
 
-import dev.kelvin.operator.decide.Alarms.Trouble;
 import dev.kelvin.operator.facts.Pod;
 import dev.kelvin.operator.facts.StatefulSet;
 import dev.kelvin.operator.facts.Task;

@@ -1,6 +1,5 @@
 package dev.kelvin.operator.decide;
 
-import dev.kelvin.operator.facts.Operation;
 import dev.kelvin.operator.facts.Task;
 import dev.kelvin.operator.facts.TaskRun;
 import java.util.Optional;
@@ -10,14 +9,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class LastBackup {
   static final String FAILS = "LastBackupFails";
-
-  /** Deletes the Job of a hibernation that was given up or put off. Its snapshot gets old. */
-  static final Concern LEFT =
-      view ->
-          view.operation().filter(o -> o.kind() == Operation.Kind.HIBERNATE).isPresent()
-                  && view.facts().tasks().backups().wanted()
-              ? Optional.empty()
-              : TaskSteps.delete(view, Task.HIBERNATE);
 
   private LastBackup() {}
 

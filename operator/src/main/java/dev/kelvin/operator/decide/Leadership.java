@@ -24,7 +24,7 @@ final class Leadership implements Concern {
     if (view.leader().isEmpty()) {
       return transfer(view)
           .or(() -> NewAddresses.introduce(view))
-          .or(() -> View.wait(reason(view), "%s", message(view)));
+          .or(() -> Quorum.trouble(view).await());
     }
     if (!view.wanted().leaderService()) {
       return Optional.empty();
@@ -49,7 +49,10 @@ final class Leadership implements Concern {
                 view.voters().stream()
                     .filter(v -> canLead(view, v))
                     .max(Comparator.comparingLong(v -> lastIndex(view, v))))
-        .map(v -> new Step.Transfer(view.cluster(), v.id(), v.ordinal(), message(view)));
+        .map(
+            v ->
+                new Step.Transfer(
+                    view.cluster(), v.id(), v.ordinal(), Quorum.trouble(view).message()));
   }
 
   /** A leader that is short of disk space would transfer leadership back. */
@@ -63,61 +66,5 @@ final class Leadership implements Concern {
 
   private static long lastIndex(View view, Member voter) {
     return view.nodeOf(voter).map(NodeStatus::lastIndex).orElse(0L);
-  }
-
-  static String reason(View view) {
-    if (view.outsideLeader().isPresent()) {
-      return "LeaderOutside";
-    }
-    if (quorumAnswers(view)) {
-      return "NoLeader";
-    }
-    return Abstentions.exist(view) ? "WaitingForMembers" : "QuorumLost";
-  }
-
-  /** The number of voters whose nodes answer, know that they are voters, and do not abstain. */
-  static long answering(View view) {
-    return view.voters().stream()
-        .flatMap(v -> view.nodeOf(v).stream())
-        .filter(n -> n.state() == NodeStatus.State.VOTER && !n.abstains())
-        .count();
-  }
-
-  /** Whether those that answer can elect a leader. Voters that abstain can if none is missing. */
-  static boolean quorumAnswers(View view) {
-    return answering(view) >= View.majority(view.voters().size())
-        || (Abstentions.exist(view)
-            && !view.voters().isEmpty()
-            && Abstentions.missing(view).isEmpty());
-  }
-
-  static String message(View view) {
-    var outsider = view.outsideLeader();
-    if (outsider.isPresent()) {
-      return "member %s at %s leads, and the operator needs a pod as the leader"
-          .formatted(View.hex(outsider.get().id()), outsider.get().peer());
-    }
-    if (quorumAnswers(view)) {
-      return "the voters answer, and none leads yet";
-    }
-    var said =
-        Abstentions.exist(view)
-            ? Abstentions.waiting(view)
-            : "%d of %d voters answer, fewer than a quorum: nothing can be written"
-                .formatted(answering(view), view.voters().size());
-    if (QuorumRecovery.begun(view).isPresent()) {
-      // No other recovery begins before this one ends.
-      return said;
-    }
-    return QuorumRecovery.best(view)
-        .map(
-            pod ->
-                said
-                    + "; if the others are gone for good, set spec.recovery to {name: <any new word>, survivor: %s}: it has the most, up to term %d, entry %d, and what only the others held is lost"
-                        .formatted(
-                            view.pod(pod.ordinal()),
-                            pod.node().orElseThrow().lastTerm(),
-                            pod.node().orElseThrow().lastIndex()))
-        .orElse(said);
   }
 }

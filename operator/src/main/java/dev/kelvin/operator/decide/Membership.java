@@ -12,8 +12,6 @@ import java.util.Optional;
  *
  * <ol>
  *   <li>A learner becomes a voter before anything else changes.
- *   <li>If a pod came back with an empty disk, its member is removed. The pod then joins as a new
- *       member.
  *   <li>A node with the data of a removed member renames this data.
  *   <li>The lowest pod without a member joins.
  * </ol>
@@ -24,15 +22,10 @@ final class Membership implements Concern {
     var learner = view.learner();
     if (learner.isPresent()) {
       return view.isSurplus(learner.get())
-          ? Optional.of(
-              new Step.Remove(
-                  view.cluster(),
-                  learner.get().id(),
-                  learner.get().ordinal(),
-                  "the cluster is to be smaller"))
+          ? Optional.of(Removal.of(view, learner.get(), true, "the cluster is to be smaller"))
           : seeThrough(view, learner.get());
     }
-    return first(view, Membership::removeReplaced)
+    return first(view, Membership::joinAgain)
         .or(() -> first(view, Membership::setAside))
         .or(() -> awaitJoining(view))
         .or(() -> first(view, Membership::join))
@@ -62,18 +55,11 @@ final class Membership implements Concern {
     var pod = view.facts().pod(learner.ordinal()).filter(p -> !p.deleting());
     var node = pod.flatMap(Pod::node);
     if (node.isEmpty()) {
-      return View.wait("PodsStarting", "waiting for %s, a learner, to answer", name);
+      return Spare.misplaced(view, learner.ordinal())
+          .flatMap(Trouble::await)
+          .or(() -> View.wait("PodsStarting", "waiting for %s, a learner, to answer", name));
     }
     if (node.get().blank()) {
-      boolean its = learner.incarnation() == 0 || learner.incarnation() == node.get().incarnation();
-      if (!its) {
-        return Optional.of(
-            new Step.Remove(
-                view.cluster(),
-                learner.id(),
-                learner.ordinal(),
-                "its pod came back with an empty disk"));
-      }
       return node.get().state() == State.JOINING
           ? awaitJoin(name, node.get())
           : Optional.of(joining(view, pod.get(), node.get()));
@@ -95,35 +81,15 @@ final class Membership implements Concern {
         : View.wait("CatchingUp", "%s, a learner, catches up", name);
   }
 
-  private static Optional<Step> removeReplaced(View view, Pod pod, NodeStatus node) {
-    var old = view.memberAt(pod.ordinal());
-    if (!node.blank() || old.isEmpty()) {
-      return Optional.empty();
-    }
-    if (old.get().incarnation() == 0 || old.get().incarnation() == node.incarnation()) {
-      // The member belongs to this disk: the answer to the join was lost, or the member was added
-      // before its node joined.
-      return node.state() == State.JOINING
-          ? awaitJoin(view.pod(pod.ordinal()), node)
-          : Optional.of(joining(view, pod, node));
-    }
-    if (old.get().active()) {
-      return View.wait(
-          "StillHeardOf",
-          "%s has an empty disk, and its member %s was heard of lately",
-          view.pod(pod.ordinal()),
-          View.hex(old.get().id()));
-    }
-    return view.mayRemove(old.get())
-        ? Optional.of(
-            new Step.Remove(
-                view.cluster(),
-                old.get().id(),
-                pod.ordinal(),
-                "its pod came back with an empty disk"))
-        : view.quorumAtRisk(
-            "%s came back with an empty disk; its member is removed once the other voters are a healthy quorum",
-            view.pod(pod.ordinal()));
+  /** The answer to a join was lost, or the member was added before its node joined. */
+  private static Optional<Step> joinAgain(View view, Pod pod, NodeStatus node) {
+    return view.memberAt(pod.ordinal())
+        .filter(member -> node.blank() && !Replacement.hasLostItsDisk(member, node))
+        .flatMap(
+            _ ->
+                node.state() == State.JOINING
+                    ? awaitJoin(view.pod(pod.ordinal()), node)
+                    : Optional.of(joining(view, pod, node)));
   }
 
   private static Optional<Step> setAside(View view, Pod pod, NodeStatus node) {
@@ -174,6 +140,10 @@ final class Membership implements Concern {
     if (node.state() != State.WAITING || view.memberAt(pod.ordinal()).isPresent()) {
       return Optional.empty();
     }
+    var misplaced = Spare.misplaced(view, pod.ordinal());
+    if (misplaced.isPresent()) {
+      return misplaced.filter(_ -> pod.ordinal() < view.size()).flatMap(Trouble::await);
+    }
     if (!view.mayAdd()) {
       return view.quorumAtRisk(
           "%s joins once enough voters are healthy for one more", view.pod(pod.ordinal()));
@@ -195,9 +165,11 @@ final class Membership implements Concern {
 
   private static Optional<Step> awaitMissing(View view) {
     for (int ordinal = 0; ordinal < view.goal(); ordinal++) {
-      if (view.memberAt(ordinal).isEmpty()) {
+      var node = view.facts().pod(ordinal).filter(p -> !p.deleting()).flatMap(Pod::node);
+      // The replacement says what its spare waits for.
+      boolean awaited = ordinal < view.size() || node.filter(n -> !n.blank()).isPresent();
+      if (view.memberAt(ordinal).isEmpty() && awaited) {
         var name = view.pod(ordinal);
-        var node = view.facts().pod(ordinal).filter(p -> !p.deleting()).flatMap(Pod::node);
         if (node.filter(view::isForeign).isPresent()) {
           return View.wait(
               "ForeignData",
@@ -220,13 +192,26 @@ final class Membership implements Concern {
                           name,
                           listed.get().peer()));
         }
+        var misplaced = Spare.misplaced(view, ordinal);
+        if (misplaced.isPresent()) {
+          return misplaced.get().await();
+        }
         return node.isPresent()
             ? View.wait(
                 "PodsStarting",
                 "%s holds member %s, which the cluster does not know",
                 name,
                 View.hex(node.get().member()))
-            : View.wait("PodsStarting", "waiting for %s to answer", name);
+            : View.wait(
+                "PodsStarting",
+                "waiting for %s to answer%s",
+                name,
+                view.facts()
+                    .pod(ordinal)
+                    .map(Pod::trouble)
+                    .filter(t -> !t.isEmpty())
+                    .map(" (%s)"::formatted)
+                    .orElse(""));
       }
     }
     return Optional.empty();

@@ -3,13 +3,19 @@ package dev.kelvin.operator.decide;
 import dev.kelvin.operator.facts.Claim;
 import dev.kelvin.operator.facts.NodeStatus;
 import dev.kelvin.operator.facts.Pod;
+import dev.kelvin.operator.facts.Sizes;
+import dev.kelvin.operator.facts.VolumeSpec;
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
-/** Tells which volumes cannot become what the spec says, and what size new ones need. */
+/** Tells which volumes cannot become what the spec says, and whether new ones would do. */
 @NullMarked
 final class Misfits {
+  static final String TOO_MUCH_DATA = "DataDoesNotFit";
+  static final String WOULD_SHRINK = "VolumeWouldShrink";
+
   /**
    * A store fills up to two thirds of its volume. On a smaller volume it must be able to double.
    */
@@ -17,20 +23,42 @@ final class Misfits {
 
   private Misfits() {}
 
-  static boolean is(View view, Claim claim) {
+  /** Whether a claim has another class than the spec names, or is too small and cannot grow. */
+  static boolean differs(View view, Claim claim) {
+    return hasOtherClass(view, claim) || cannotGrow(view, claim);
+  }
+
+  /** Whether an edit that the operator has seen asks for another volume. */
+  static boolean isEdited(View view, Claim claim) {
+    return edits(view).stream()
+        .anyMatch(
+            edit ->
+                switch (edit) {
+                  case CLASS -> hasOtherClass(view, claim);
+                  case LARGER -> cannotGrow(view, claim);
+                  case SMALLER -> isLarger(view, claim);
+                });
+  }
+
+  static Set<VolumeSpec.Edit> edits(View view) {
+    return view.facts()
+        .recorded()
+        .volumes()
+        .map(kept -> kept.editsTo(view.wanted()))
+        .orElse(Set.of());
+  }
+
+  /** A new claim would not help if this one came from the same template. */
+  static boolean isToMove(View view, Claim claim) {
+    return !claim.deleting() && claim.origin() != Claim.Origin.TEMPLATE && isEdited(view, claim);
+  }
+
+  private static boolean hasOtherClass(View view, Claim claim) {
     var named = view.wanted().storageClass();
-    return !view.wanted().ephemeral()
-        && ((!named.isEmpty() && !named.equals(claim.storageClass()))
-            || (claim.oversized() && isLarger(view, claim))
-            || cannotGrow(view, claim));
+    return !named.isEmpty() && !named.equals(claim.storageClass());
   }
 
-  /** Whether a new claim would help. It would not if this one came from the same template. */
-  static boolean isReplaceable(View view, Claim claim) {
-    return !claim.deleting() && claim.origin() != Claim.Origin.TEMPLATE && is(view, claim);
-  }
-
-  static boolean isLarger(View view, Claim claim) {
+  private static boolean isLarger(View view, Claim claim) {
     return Math.min(claim.bytes(), claim.capacity()) > view.wanted().volumeBytes();
   }
 
@@ -47,18 +75,40 @@ final class Misfits {
             .isPresent();
   }
 
-  /** The least size of the volumes that are to take the place of these. */
-  static long neededBytes(View view, Stream<Claim> claims) {
-    return claims
-        .flatMap(
+  /** Why volumes as the spec says cannot take the place of those at these ordinals. */
+  static Optional<Trouble> obstacle(View view, List<Integer> ordinals) {
+    var claims = ordinals.stream().flatMap(o -> view.facts().claim(o).stream()).toList();
+    long neededBytes = claims.stream().mapToLong(c -> neededBytes(view, c)).max().orElse(0);
+    if (neededBytes > view.wanted().volumeBytes()) {
+      return Optional.of(
+          new Trouble(
+              TOO_MUCH_DATA,
+              "no member moves, because storage.size may be too small for the data: raise it, for example to %dMi, or delete keys and compact"
+                  // A rounded number does not change the status with every write.
+                  .formatted(2 * Long.highestOneBit(Math.max(1, neededBytes >> 20)))));
+    }
+    return claims.stream()
+        .filter(claim -> isLarger(view, claim) && !view.wanted().allowShrink())
+        .filter(_ -> !edits(view).contains(VolumeSpec.Edit.SMALLER))
+        .findFirst()
+        .map(
             claim ->
-                node(view, claim).filter(view::isOurs).map(NodeStatus::disk).stream()
-                    .map(
-                        disk ->
-                            claim.capacity() > view.wanted().volumeBytes()
-                                ? VOLUME_PER_STORE * disk.storeBytes()
-                                : disk.neededBytes()))
-        .reduce(0L, Math::max);
+                new Trouble(
+                    WOULD_SHRINK,
+                    "%s does not move, because its new volume would be smaller: set storage.size to %s, or storage.allowShrink to true"
+                        .formatted(view.pod(claim.ordinal()), Sizes.quantity(claim.bytes()))));
+  }
+
+  private static long neededBytes(View view, Claim claim) {
+    return node(view, claim)
+        .filter(view::isOurs)
+        .map(NodeStatus::disk)
+        .map(
+            disk ->
+                claim.capacity() > view.wanted().volumeBytes()
+                    ? VOLUME_PER_STORE * disk.storeBytes()
+                    : disk.neededBytes())
+        .orElse(0L);
   }
 
   private static Optional<NodeStatus> node(View view, Claim claim) {

@@ -2,8 +2,8 @@ package dev.kelvin.operator.decide;
 
 import dev.kelvin.operator.facts.Operation;
 import dev.kelvin.operator.facts.Operation.Kind;
-import dev.kelvin.operator.facts.Pod;
 import dev.kelvin.operator.facts.Recovery;
+import dev.kelvin.operator.facts.Sizes;
 import dev.kelvin.operator.facts.StatefulSet;
 import dev.kelvin.operator.facts.Task;
 import dev.kelvin.operator.facts.TaskRun;
@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Determines the operation in progress. There is at most one. It lasts until its target is reached
@@ -28,10 +29,7 @@ final class Operations {
 
   static Optional<Operation> inFlight(View view) {
     var known =
-        view.facts()
-            .recorded()
-            .operation()
-            .filter(o -> !needsMoreMembers(view, o) && !givesWay(view, o));
+        view.facts().recorded().operation().filter(o -> !isResized(view, o) && !givesWay(view, o));
     // During a rolling update or a change of the volumes, the number of members stays the same.
     int size =
         known
@@ -70,16 +68,21 @@ final class Operations {
         && first(view).filter(o -> o.kind() != Kind.HIBERNATE).isPresent();
   }
 
-  /** The only member cannot be replaced without its data, so a scale-up goes first. */
-  private static boolean needsMoreMembers(View view, Operation operation) {
-    return (operation.kind() == Kind.MOVE
-            || (operation.kind() == Kind.ROLLOUT && view.losesData(0)))
-        && operation.members() == 1
-        && view.wanted().replicas() > 1;
+  /**
+   * Whether a new number of replicas goes first. It does before a replacement, and before the
+   * rolling update of a single member that would lose its data.
+   */
+  private static boolean isResized(View view, Operation operation) {
+    return operation.members() != view.wanted().replicas()
+        && switch (operation.kind()) {
+          case REPLACE, MOVE -> true;
+          case ROLLOUT -> operation.members() == 1 && view.losesData(0);
+          default -> false;
+        };
   }
 
   static boolean latchesSize(Kind kind) {
-    return kind == Kind.ROLLOUT || kind == Kind.RESIZE || kind == Kind.MOVE;
+    return kind == Kind.ROLLOUT || kind == Kind.RESIZE;
   }
 
   private static Operation begin(View view, Kind kind, String target, int members) {
@@ -134,7 +137,16 @@ final class Operations {
                   || (known.isPresent() && Authentication.isPending(view))
               ? Optional.of("a cluster")
               : Optional.empty();
-      case REPLACE -> replacement(view, members, known).map(view::pod);
+      case REPLACE ->
+          known
+              .filter(_ -> isReplacing(view))
+              .map(Operation::target)
+              .or(
+                  () ->
+                      replacements(view)
+                          .filter(r -> r.cause() != Replacement.Cause.MISFIT)
+                          .map(r -> view.pod(r.ordinal()))
+                          .findFirst());
       case SCALE_UP ->
           inPlace(view, members) < members
                   && (known.isPresent() || !view.members().isEmpty())
@@ -143,16 +155,20 @@ final class Operations {
               : Optional.empty();
       case SCALE_DOWN ->
           (known.isPresent() && view.members().isEmpty())
-                  || view.members().stream().anyMatch(m -> m.ordinal() >= members)
+                  || view.members().stream()
+                      .anyMatch(
+                          m ->
+                              m.ordinal() > members
+                                  || (m.ordinal() == members && !Spare.isNeeded(view)))
               ? Optional.of(members + " members")
               : Optional.empty();
       case RESIZE ->
           Volumes.needed(view)
-              ? Optional.of("volumes of %d bytes".formatted(view.wanted().volumeBytes()))
+              ? Optional.of("volumes of " + Sizes.quantity(view.wanted().volumeBytes()))
               : Optional.empty();
       case ROLLOUT -> rollout(view, members, known);
       case MOVE ->
-          known.map(o -> Moves.lasts(view, o)).orElseGet(() -> Moves.needed(view, members))
+          (known.isPresent() ? isReplacing(view) : replacements(view).findAny().isPresent())
               ? Optional.of("new volumes")
               : Optional.empty();
       case HIBERNATE ->
@@ -162,42 +178,18 @@ final class Operations {
     };
   }
 
-  /**
-   * The ordinal of a member that is being replaced. This lasts from when its disk is seen empty or
-   * damaged, or is given up, until its pod is a voter again.
-   */
-  private static Optional<Integer> replacement(View view, int members, Optional<Operation> known) {
-    var begun =
-        known
-            .filter(o -> o.kind() == Kind.REPLACE)
-            .map(o -> Integer.valueOf(o.target().substring(o.target().lastIndexOf('-') + 1)))
-            .filter(o -> o < members)
-            .filter(o -> view.memberAt(o).filter(m -> !m.learner()).isEmpty());
-    return begun
-        .or(
-            () ->
-                view.facts().pods().stream()
-                    .filter(p -> p.ordinal() < members)
-                    .filter(
-                        p ->
-                            p.node()
-                                .filter(n -> n.blank())
-                                .filter(
-                                    n ->
-                                        view.memberAt(p.ordinal())
-                                            .filter(m -> !m.learner())
-                                            .filter(m -> m.incarnation() != n.incarnation())
-                                            .isPresent())
-                                .isPresent())
-                    .map(Pod::ordinal)
-                    .findFirst())
-        .or(
-            () ->
-                Repair.damaged(view).stream()
-                    .map(Pod::ordinal)
-                    .filter(o -> o < members && view.serving().isPresent())
-                    .findFirst())
-        .or(() -> Evacuation.begun(view).filter(o -> o < members));
+  /** Leaves out those that cannot begin. */
+  private static Stream<Replacement> replacements(View view) {
+    return Replacement.below(view, view.size()).stream()
+        .filter(r -> !r.needsSuccessor() || Spare.isNeeded(view));
+  }
+
+  /** Whether a replacement that has begun has yet to end. Without a leader, nobody can tell. */
+  private static boolean isReplacing(View view) {
+    return view.serving().isEmpty()
+        || replacements(view).findAny().isPresent()
+        || view.vacancy(view.size()).isPresent()
+        || Spare.remains(view);
   }
 
   /** A rolling update lasts until every pod has the present template, is ready and is a voter. */
@@ -224,25 +216,25 @@ final class Operations {
   private static String progress(View view, Kind kind, int members) {
     return switch (kind) {
       case RECOVER -> view.founding().map(f -> View.hex(f.clusterId())).orElse("");
-      case FOUND -> view.founding().isPresent() ? "recorded" : "pods start";
+      case FOUND -> view.founding().isPresent() ? "the first member starts" : "pods start";
       case HIBERNATE -> view.facts().pods().size() + " pods left";
       case REPLACE, SCALE_UP, SCALE_DOWN ->
           view.members().stream()
               .sorted(Comparator.comparingInt(m -> m.ordinal()))
               .map(
                   m ->
-                      (m.ordinal() < 0 ? m.peer() : m.ordinal())
+                      (m.ordinal() < 0 ? m.peer() : view.pod(m.ordinal()))
                           + (m.learner() ? " (learner)" : ""))
               .collect(Collectors.joining(", ", "members ", ""));
       case RESIZE ->
-          "%d volumes as wanted"
+          "%d volumes have that size"
               .formatted(
                   view.facts().claims().stream()
                       .filter(c -> c.bytes() >= view.wanted().volumeBytes())
                       .count());
       case MOVE ->
           "%d of %d members left to move, %d voters"
-              .formatted(Moves.waiting(view, members).size(), members, view.voters().size());
+              .formatted(Replacement.below(view, members).size(), members, view.voters().size());
       case ROLLOUT ->
           "%d of %d pods new, %d voters"
               .formatted(

@@ -1,6 +1,5 @@
 package dev.kelvin.operator.decide;
 
-import dev.kelvin.operator.decide.Alarms.Trouble;
 import dev.kelvin.operator.facts.Facts;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +29,7 @@ public final class OtherHistories {
   /** Adds what to do about them. */
   public static String withAdvice(String histories) {
     return histories
-        + ": copy what you need, and then delete the folder; it is deleted with its volume if the member moves to a new volume, is replaced on an unreachable Kubernetes node, or leaves with storage.whenScaled: Delete";
+        + ": copy what you need, and then delete the folder; until then the member keeps its volume, unless its Kubernetes node is lost";
   }
 
   static Optional<Trouble> risk(View view) {

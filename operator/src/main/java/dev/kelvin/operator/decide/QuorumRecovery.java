@@ -6,7 +6,6 @@ import dev.kelvin.operator.facts.Recovery;
 import dev.kelvin.operator.facts.Recovery.Outcome;
 import dev.kelvin.operator.facts.Wanted.RecoveryWish;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -37,9 +36,6 @@ final class QuorumRecovery implements Concern {
    */
   private static final Duration START = Duration.ofMinutes(1);
 
-  private static final Comparator<NodeStatus> BY_LAST_ENTRY =
-      Comparator.comparingLong(NodeStatus::lastTerm).thenComparingLong(NodeStatus::lastIndex);
-
   @Override
   public Optional<Step> next(View view) {
     var begun = begun(view);
@@ -51,7 +47,7 @@ final class QuorumRecovery implements Concern {
   }
 
   /** The recovery that has begun and has not ended. */
-  static Optional<Recovery> begun(View view) {
+  private static Optional<Recovery> begun(View view) {
     return view.recovery().filter(r -> r.outcome() == Outcome.BEGUN);
   }
 
@@ -90,7 +86,9 @@ final class QuorumRecovery implements Concern {
             && view.cluster() == recovery.to()
             && view.ours().findAny().isPresent();
     if (done) {
-      return Optional.of(new Step.RecordRecovery(recovery.with(Outcome.DONE)));
+      return view.serving().isPresent()
+          ? Optional.of(new Step.RecordRecovery(recovery.with(Outcome.DONE)))
+          : Optional.empty();
     }
     var survivor = view.facts().pod(recovery.survivor()).flatMap(Pod::node);
     if (survivor.isEmpty()) {
@@ -109,9 +107,7 @@ final class QuorumRecovery implements Concern {
   }
 
   private static boolean hasQuorum(View view) {
-    return view.serving().isPresent()
-        || view.outsideLeader().isPresent()
-        || Leadership.quorumAnswers(view);
+    return view.serving().isPresent() || view.outsideLeader().isPresent() || Quorum.answers(view);
   }
 
   private static Optional<Step> begin(View view, String name, int ordinal) {
@@ -127,8 +123,8 @@ final class QuorumRecovery implements Concern {
     if (view.now().isBefore(view.facts().started().plus(START))) {
       return View.wait(WAITS, "recovery %s waits: other members may still be starting", name);
     }
-    if (view.ours().anyMatch(QuorumRecovery::hearsLeader)) {
-      return View.wait(WAITS, "recovery %s waits: a leader was heard of just now", name);
+    if (view.ours().anyMatch(QuorumRecovery::hearsLeader) || Quorum.mayServe(view)) {
+      return View.wait(WAITS, "recovery %s waits: there are still signs of a leader", name);
     }
     var survivor =
         view.facts()
@@ -139,8 +135,8 @@ final class QuorumRecovery implements Concern {
       return View.wait(
           WAITS, "recovery %s waits for %s to answer as a voter", name, view.pod(ordinal));
     }
-    var best = best(view).orElseThrow();
-    if (BY_LAST_ENTRY.compare(survivor.get(), best.node().orElseThrow()) < 0) {
+    var best = Quorum.best(view).orElseThrow();
+    if (Quorum.BY_LAST_ENTRY.compare(survivor.get(), best.node().orElseThrow()) < 0) {
       return View.wait(
           WAITS,
           "recovery %s is not begun: %s has more than %s; name that one",
@@ -161,16 +157,5 @@ final class QuorumRecovery implements Concern {
 
   private static boolean hearsLeader(NodeStatus node) {
     return node.leader() != 0 && node.silence().filter(s -> s.compareTo(SILENCE) < 0).isPresent();
-  }
-
-  /** The voter with the most data: the highest last term, and then the highest last index. */
-  static Optional<Pod> best(View view) {
-    return view.facts().pods().stream()
-        .filter(
-            p ->
-                p.node()
-                    .filter(n -> n.state() == NodeStatus.State.VOTER && view.isOurs(n))
-                    .isPresent())
-        .max(Comparator.comparing(p -> p.node().orElseThrow(), BY_LAST_ENTRY));
   }
 }

@@ -1,7 +1,6 @@
 package dev.kelvin.operator.decide;
 
 import dev.kelvin.format.Feature;
-import dev.kelvin.operator.decide.Alarms.Trouble;
 import dev.kelvin.operator.decide.Step.ClaimId;
 import dev.kelvin.operator.facts.Claim;
 import dev.kelvin.operator.facts.History.Continuity;

@@ -1,6 +1,5 @@
 package dev.kelvin.operator.decide;
 
-import dev.kelvin.operator.decide.Alarms.Trouble;
 import dev.kelvin.operator.facts.NodeStatus;
 import java.util.ArrayList;
 import java.util.Optional;
@@ -23,6 +22,7 @@ final class Risks {
               "a ClusterIssuer gives every namespace certificates, also those of root and of a node, unless a policy forbids it: use an Issuer with a CA of its own"));
     }
     fillingUp(view).ifPresent(risks::add);
+    Volumes.risk(view).ifPresent(risks::add);
     SizeLimit.risk(view).ifPresent(risks::add);
     BackingUp.leftover(view).ifPresent(risks::add);
     BackingUp.gap(view).ifPresent(risks::add);

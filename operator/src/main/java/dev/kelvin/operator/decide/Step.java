@@ -23,7 +23,7 @@ public sealed interface Step {
           DeletePod _,
           ForceDeletePod _,
           DeleteClaim _,
-          MarkOversized _,
+          MarkSpare _,
           MarkClaimUids _,
           SkipRevisions _,
           GrowVolume _,
@@ -201,14 +201,14 @@ public sealed interface Step {
   /** Deletes a volume claim that no member uses. */
   record DeleteClaim(ClaimId claim, String why) implements Step {}
 
-  /**
-   * Marks a volume claim as one to replace by a smaller one.
-   *
-   * @param bytes what it requests now
-   */
-  record MarkOversized(ClaimId claim, long bytes) implements Step {}
+  /** Marks a volume claim as one that was made for the spare of a replacement, or unmarks it. */
+  record MarkSpare(ClaimId claim, boolean spare) implements Step {}
 
-  /** Marks a volume claim as one whose data this cluster does not need. */
+  /**
+   * Marks a volume claim as one whose data this cluster does not need.
+   *
+   * @param cluster 0 removes the mark
+   */
   record MarkAbandoned(ClaimId claim, long cluster) implements Step {}
 
   /**

@@ -3,6 +3,7 @@ package dev.kelvin.operator.decide;
 import dev.kelvin.operator.facts.Founding;
 import dev.kelvin.operator.facts.Member;
 import dev.kelvin.operator.facts.NodeStatus;
+import dev.kelvin.operator.facts.VolumeSpec;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -14,13 +15,15 @@ import java.util.Optional;
  *     StatefulSet
  * @param ready number of members that are healthy voters
  * @param version lowest version of the members that answer; empty if none answers
+ * @param volumes what the status is to record of the volumes; empty for no change
  */
 public record Summary(
     Optional<Founding> founding,
     Optional<Integer> leader,
     List<OneMember> members,
     int ready,
-    Optional<String> version) {
+    Optional<String> version,
+    Optional<VolumeSpec> volumes) {
 
   public enum Role {
     LEADER,
@@ -62,7 +65,8 @@ public record Summary(
         (int) members.stream().filter(OneMember::healthy).count(),
         members.stream()
             .flatMap(m -> m.version().stream())
-            .min(Comparator.comparing(Summary::sortable)));
+            .min(Comparator.comparing(Summary::sortable)),
+        Volumes.reached(view));
   }
 
   private static OneMember one(View view, Member member) {
@@ -73,7 +77,7 @@ public record Summary(
         member.id(),
         view.ordinalOf(member),
         role,
-        view.healthy(member),
+        view.healthy(member) || view.isOnlySilent(member),
         lag,
         view.nodeOf(member).map(NodeStatus::version),
         view.nodeOf(member).filter(NodeStatus::abstains).map(n -> n.history().abstention()));

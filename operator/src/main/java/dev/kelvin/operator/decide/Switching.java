@@ -1,6 +1,5 @@
 package dev.kelvin.operator.decide;
 
-import dev.kelvin.operator.decide.Alarms.Trouble;
 import dev.kelvin.operator.facts.Auth;
 import dev.kelvin.operator.facts.NodeStatus;
 import dev.kelvin.operator.facts.Standby;
@@ -59,17 +58,8 @@ final class Switching implements Concern {
     boolean due =
         primary
             ? view.wanted().role().standby()
-            : auth.knows(Auth.ROOT) && auth.present().isPresent() && !rootCanLogIn(auth);
+            : auth.knows(Auth.ROOT) && auth.present().isPresent() && !TaskSteps.rootCanLogIn(auth);
     return due ? Optional.of(new Step.Demote(view.cluster(), primary)) : Optional.empty();
-  }
-
-  /** The standby of a primary without authentication asks for no login. */
-  static boolean rootCanLogIn(Auth auth) {
-    return auth.declared().isEmpty()
-        || auth.present()
-            .filter(present -> present.grants().isPresent())
-            .filter(present -> !present.wrong().contains(Auth.ROOT))
-            .isPresent();
   }
 
   /** The one task that the cluster needs for its role. */

@@ -26,7 +26,7 @@ final class TaskSteps {
   static Optional<Step> start(View view, Task task) {
     var facts = view.facts();
     return facts.pods().stream().anyMatch(Pod::ready)
-            && (task.isOfStandby() ? Switching.rootCanLogIn(facts.auth()) : canLogIn(facts.auth()))
+            && (task.isOfStandby() ? rootCanLogIn(facts.auth()) : canLogIn(facts.auth()))
             && !facts.tasks().missing().containsKey(task)
         ? unlessRefused(view, new Step.StartTask(task))
         : Optional.empty();
@@ -41,6 +41,15 @@ final class TaskSteps {
 
   private static Optional<Step> unlessRefused(View view, Step step) {
     return view.waitsAsRefused(step) ? Optional.empty() : Optional.of(step);
+  }
+
+  /** The standby of a primary without authentication asks for no login. */
+  static boolean rootCanLogIn(Auth auth) {
+    return auth.declared().isEmpty()
+        || auth.present()
+            .filter(present -> present.grants().isPresent())
+            .filter(present -> !present.wrong().contains(Auth.ROOT))
+            .isPresent();
   }
 
   private static boolean canLogIn(Auth auth) {

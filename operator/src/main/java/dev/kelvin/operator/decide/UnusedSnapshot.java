@@ -1,6 +1,5 @@
 package dev.kelvin.operator.decide;
 
-import dev.kelvin.operator.decide.Alarms.Trouble;
 import dev.kelvin.operator.facts.Backups.Leftover;
 import dev.kelvin.operator.facts.NodeStatus;
 import java.util.Optional;
@@ -25,7 +24,7 @@ final class UnusedSnapshot implements Concern {
                         pod.node()
                             .filter(node -> node.state() != NodeStatus.State.STARTING)
                             .isPresent());
-    return allAnswer && view.serving().isEmpty() && !Leadership.quorumAnswers(view)
+    return allAnswer && view.serving().isEmpty() && !Quorum.answers(view)
         ? trouble(view).flatMap(Trouble::await)
         : Optional.empty();
   }

@@ -42,9 +42,14 @@ final class View {
   private final Optional<NodeStatus> serving;
   private final Optional<NodeStatus> leader;
   private final List<Member> members;
-  private Optional<Operation> operation = Optional.empty();
+  private final List<Member> voters;
+  private final List<Member> healthy;
+  private final Optional<Operation> operation;
+  private final boolean spare;
 
   View(Facts facts, Instant now) {
+    this.operation = Optional.empty();
+    this.spare = false;
     this.facts = facts;
     this.now = now;
     this.founding = facts.recorded().founding();
@@ -57,6 +62,22 @@ final class View {
             .or(() -> ours().max(Comparator.comparingLong(n -> n.commit() - n.lag())))
             .map(NodeStatus::members)
             .orElse(List.of());
+    this.voters = members.stream().filter(m -> !m.learner()).toList();
+    this.healthy = voters.stream().filter(this::isHealthy).toList();
+  }
+
+  private View(View seen, Optional<Operation> operation, boolean spare) {
+    this.operation = operation;
+    this.spare = spare;
+    facts = seen.facts;
+    now = seen.now;
+    founding = seen.founding;
+    recovery = seen.recovery;
+    serving = seen.serving;
+    leader = seen.leader;
+    members = seen.members;
+    voters = seen.voters;
+    healthy = seen.healthy;
   }
 
   /**
@@ -78,9 +99,9 @@ final class View {
               ours()
                   .anyMatch(
                       n -> n.term() > l.term() && n.leader() != 0 && n.leader() != l.member());
-          var voters = l.members().stream().filter(m -> !m.learner()).toList();
-          long heard = voters.stream().filter(m -> m.id() == l.member() || m.active()).count();
-          return !succeeded && heard >= majority(voters.size());
+          var known = l.members().stream().filter(m -> !m.learner()).toList();
+          long heard = known.stream().filter(m -> m.id() == l.member() || m.active()).count();
+          return !succeeded && heard >= majority(known.size());
         });
   }
 
@@ -104,23 +125,30 @@ final class View {
     return recovery;
   }
 
-  /** The operation in progress. It is known only after {@link Decide} has determined it. */
   Optional<Operation> operation() {
     return operation;
   }
 
-  void operation(Optional<Operation> inFlight) {
-    this.operation = inFlight;
+  View during(Optional<Operation> inFlight) {
+    return new View(this, inFlight, spare);
   }
 
-  /**
-   * The number of members that the cluster is to have now. This is {@code spec.replicas}, unless an
-   * operation keeps the number with which it began, or the only member needs a second one to move.
-   */
+  boolean isDuring(Operation.Kind kind) {
+    return operation.filter(o -> o.kind() == kind).isPresent();
+  }
+
+  View withSpare() {
+    return new View(this, operation, true);
+  }
+
+  /** This is {@code spec.replicas}, unless an operation keeps the number with which it began. */
+  int size() {
+    return operation.map(Operation::members).orElse(wanted().replicas());
+  }
+
+  /** The number of pods that the cluster is to have now, with the spare of a replacement. */
   int goal() {
-    return Moves.needsSecondMember(this)
-        ? 2
-        : operation.map(Operation::members).orElse(wanted().replicas());
+    return spare ? size() + 1 : size();
   }
 
   /**
@@ -188,7 +216,7 @@ final class View {
   }
 
   List<Member> voters() {
-    return members.stream().filter(m -> !m.learner()).toList();
+    return voters;
   }
 
   Optional<Member> learner() {
@@ -205,7 +233,7 @@ final class View {
    */
   int highestMember() {
     int pods = facts.statefulSet().map(StatefulSet::replicas).orElse(0);
-    int limit = Math.max(pods, Wanted.MAX_REPLICAS);
+    int limit = Math.max(pods, Wanted.MAX_REPLICAS + 1);
     return members.stream().mapToInt(Member::ordinal).filter(o -> o < limit).max().orElse(-1);
   }
 
@@ -234,7 +262,11 @@ final class View {
    * abstain nor be in deletion. Without a leader, no member is healthy.
    */
   boolean healthy(Member member) {
-    if (member.learner() || !caughtUp(member)) {
+    return healthy.contains(member);
+  }
+
+  private boolean isHealthy(Member member) {
+    if (!caughtUp(member)) {
       return false;
     }
     if (member.ordinal() < 0) {
@@ -257,12 +289,27 @@ final class View {
         .isPresent();
   }
 
+  /** Whether the leader hears from a member, even if the operator does not. */
+  boolean works(Member member) {
+    return leads(member) || (serving.isPresent() && member.active());
+  }
+
+  /** Whether a voter is healthy as far as the leader can tell, and gives the operator no answer. */
+  boolean isOnlySilent(Member member) {
+    return !member.learner()
+        && caughtUp(member)
+        && facts
+            .pod(member.ordinal())
+            .filter(p -> p.node().isEmpty() && p.ready() && !p.deleting())
+            .isPresent();
+  }
+
   boolean leads(Member member) {
     return serving.filter(l -> l.member() == member.id()).isPresent();
   }
 
   long healthyWithout(Member member) {
-    return voters().stream().filter(v -> v.id() != member.id()).filter(this::healthy).count();
+    return healthy.size() - (healthy(member) ? 1 : 0);
   }
 
   /** Whether the other voters are a healthy quorum while the pod of this member is away. */
@@ -271,26 +318,28 @@ final class View {
         && (member.learner() || healthyWithout(member) >= majority(voters().size()));
   }
 
-  /** Whether the remaining voters are a healthy quorum after this member is removed. */
-  boolean mayRemove(Member member) {
-    if (member.learner()) {
-      return leader.isPresent();
-    }
-    int rest = voters().size() - 1;
-    return leader.isPresent() && rest > 0 && healthyWithout(member) >= majority(rest);
-  }
-
   /** Whether there is a healthy quorum after one more voter is added. */
   boolean mayAdd() {
-    long healthy = voters().stream().filter(this::healthy).count();
-    return leader.isPresent() && healthy + 1 >= majority(voters().size() + 1);
+    return leader.isPresent() && healthy.size() + 1 >= majority(voters().size() + 1);
   }
 
-  /** Whether the voters have the data safe, so that the volume of a pod without a member can go. */
-  boolean mayDiscard() {
-    return leader.isPresent()
-        && voters().stream().filter(this::healthy).count() >= majority(voters().size())
-        && members.stream().noneMatch(m -> losesVolume(m.ordinal()));
+  boolean hasHealthyQuorum() {
+    return leader.isPresent() && healthy.size() >= majority(voters().size());
+  }
+
+  /** Whether as many pods as the cluster is to have are healthy voters that keep their volumes. */
+  boolean isWhole() {
+    return healthy.stream().filter(v -> v.ordinal() >= 0 && !losesVolume(v.ordinal())).count()
+        >= size();
+  }
+
+  /** Whether new claims get the class and the size in the spec. */
+  boolean hasWantedTemplate() {
+    return facts
+        .statefulSet()
+        .filter(set -> set.volumeBytes() == wanted().volumeBytes())
+        .filter(set -> set.storageClass().equals(wanted().storageClass()))
+        .isPresent();
   }
 
   /** The lowest ordinal below this number whose pod has no voter. */

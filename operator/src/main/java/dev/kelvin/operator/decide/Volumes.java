@@ -1,13 +1,13 @@
 package dev.kelvin.operator.decide;
 
-import dev.kelvin.operator.decide.Alarms.Trouble;
 import dev.kelvin.operator.decide.Step.ClaimId;
 import dev.kelvin.operator.facts.Claim;
 import dev.kelvin.operator.facts.Pod;
-import dev.kelvin.operator.facts.StatefulSet;
+import dev.kelvin.operator.facts.VolumeSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -15,12 +15,11 @@ import java.util.stream.Stream;
  * Changes the size of the volume claims when the spec changes, if their storage class allows it.
  * Then the StatefulSet is replaced, because its claim template has to change too. The request of a
  * claim can also be reduced, as long as its volume is still smaller than the new size. {@link
- * Moves} deals with all other volumes.
+ * Replacing} deals with all other volumes.
  *
  * <p>This waits for no operation, because one can be stuck on a claim of the present template.
  */
 final class Volumes implements Concern {
-  static final String TOO_MUCH_DATA = "DataDoesNotFit";
   static final String ALTERED = "VolumeNotAsSpecified";
   static final String BEING_DELETED = "VolumeBeingDeleted";
 
@@ -29,7 +28,10 @@ final class Volumes implements Concern {
       view ->
           view.wanted().ephemeral()
               ? Optional.empty()
-              : tooMuchData(view).or(() -> altered(view)).or(() -> notGrown(view));
+              : obstacle(view)
+                  .flatMap(Trouble::await)
+                  .or(() -> altered(view))
+                  .or(() -> notGrown(view));
 
   /**
    * Waits until the volume claims have the owners that the spec asks for, so that the cluster is
@@ -48,29 +50,53 @@ final class Volumes implements Concern {
     if (view.wanted().ephemeral() || (view.leader().isEmpty() && !pending)) {
       return Optional.empty();
     }
-    return resized(view).findFirst().or(() -> renew(view));
+    return resized(view)
+        .findFirst()
+        .or(() -> Optional.<Step>of(new Step.RenewStatefulSet()).filter(_ -> mayRenew(view)));
   }
 
   /**
-   * Only the old template shows that the size was lowered, so the claims are marked first. A claim
-   * that a person has expanded is larger than the spec says too, and stays.
+   * What the status is to record. A size or class counts once a volume has got it, so that one
+   * which cannot be had is taken back by the removal of its field.
    */
-  private static Optional<Step> renew(View view) {
-    if (!mayRenew(view)) {
+  static Optional<VolumeSpec> reached(View view) {
+    if (view.wanted().ephemeral()) {
       return Optional.empty();
     }
-    return lowered(view)
-        .filter(c -> !c.oversized())
-        .<Step>map(c -> new Step.MarkOversized(ClaimId.of(c), c.bytes()))
-        .findFirst()
-        .or(() -> Optional.of(new Step.RenewStatefulSet()));
+    var growing = growing(view);
+    boolean got =
+        view.voters().stream()
+            .filter(view::healthy)
+            .flatMap(voter -> view.facts().claim(voter.ordinal()).stream())
+            .anyMatch(claim -> !Misfits.isEdited(view, claim) && !growing.contains(claim));
+    if (!got || !view.hasWantedTemplate()) {
+      return view.facts().recorded().volumes();
+    }
+    // Only its node can tell whether a volume is too small.
+    boolean finished =
+        view.voters().stream().allMatch(view::healthy)
+            && view.facts().claims().stream().noneMatch(c -> Misfits.isToMove(view, c));
+    return Optional.of(
+        new VolumeSpec(
+            view.wanted().volumeBytes(),
+            view.wanted().storageClass(),
+            finished ? Set.of() : Misfits.edits(view)));
   }
 
-  /** The claims that are larger than a size which the template does not have yet. */
-  private static Stream<Claim> lowered(View view) {
-    long template = view.facts().statefulSet().map(StatefulSet::volumeBytes).orElse(0L);
-    return present(view)
-        .filter(c -> template > view.wanted().volumeBytes() && Misfits.isLarger(view, c));
+  /** Names the volumes that differ from the spec although no edit asks for new ones. */
+  static Optional<Trouble> risk(View view) {
+    var kept =
+        present(view)
+            .filter(c -> c.origin() != Claim.Origin.TEMPLATE && c.ordinal() < view.size())
+            .filter(c -> Misfits.differs(view, c) && !Misfits.isEdited(view, c))
+            .toList();
+    return kept.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Trouble(
+                "VolumesKept",
+                "the volumes of %s lack the class or the size in spec.storage, and stay because no edit has asked for others: run kubectl kelvin replace for each of these pods, or set spec.storage to what they have"
+                    .formatted(pods(view, kept))));
   }
 
   static boolean needed(View view) {
@@ -90,21 +116,17 @@ final class Volumes implements Concern {
         .filter(s -> !view.waitsAsRefused(s));
   }
 
-  private static Optional<Step> tooMuchData(View view) {
-    var leaving = Stream.concat(lowered(view), present(view).filter(c -> Misfits.is(view, c)));
-    long neededBytes = Misfits.neededBytes(view, leaving);
-    return neededBytes <= view.wanted().volumeBytes()
-        ? Optional.empty()
-        : View.wait(
-            TOO_MUCH_DATA,
-            "no member moves, because storage.size may be too small for the data: raise it, for example to %dMi, or delete keys and compact",
-            // A rounded number does not change the status with every write.
-            2 * Long.highestOneBit(Math.max(1, neededBytes >> 20)));
+  private static Optional<Trouble> obstacle(View view) {
+    return Misfits.obstacle(
+        view, present(view).filter(c -> Misfits.isEdited(view, c)).map(Claim::ordinal).toList());
   }
 
   /** Another new claim would be altered in the same way. */
   private static Optional<Step> altered(View view) {
-    var altered = present(view).filter(c -> Misfits.is(view, c)).toList();
+    var altered =
+        present(view)
+            .filter(c -> c.origin() == Claim.Origin.TEMPLATE && Misfits.differs(view, c))
+            .toList();
     return altered.isEmpty()
         ? Optional.empty()
         : View.wait(
@@ -113,11 +135,15 @@ final class Volumes implements Concern {
             pods(view, altered));
   }
 
+  private static List<Claim> growing(View view) {
+    return tight(view)
+        .filter(c -> c.expandable() || c.bytes() >= view.wanted().volumeBytes())
+        .filter(c -> c.capacity() > 0 && c.capacity() < view.wanted().volumeBytes())
+        .toList();
+  }
+
   private static Optional<Step> notGrown(View view) {
-    var growing =
-        tight(view)
-            .filter(c -> c.capacity() > 0 && c.capacity() < view.wanted().volumeBytes())
-            .toList();
+    var growing = growing(view);
     return growing.isEmpty()
         ? Optional.empty()
         : View.wait(
@@ -131,19 +157,10 @@ final class Volumes implements Concern {
     return claims.stream().map(c -> view.pod(c.ordinal())).collect(Collectors.joining(", "));
   }
 
-  /** Advises to delete something only while every member can be missed. */
-  private static String replacement(View view) {
-    if (view.voters().size() >= 3 && view.voters().stream().allMatch(view::healthy)) {
-      return "replace one member by deleting its pod, and read this status again";
-    }
-    return view.wanted().replicas() == 1
-        ? "set replicas: 3 and read this status again; delete nothing before, because the only copy of the data would be lost"
-        : "wait until all members are healthy, and delete nothing before";
-  }
-
   /** Finds volume claims that keep a pod from running, or that will end with it. */
   static List<Trouble> troubles(View view) {
     var troubles = new ArrayList<Trouble>();
+    obstacle(view).ifPresent(troubles::add);
     for (var claim : view.facts().claims()) {
       var pod = view.facts().pod(claim.ordinal()).filter(p -> !p.deleting());
       boolean unused = view.serving().isPresent() && view.memberAt(claim.ordinal()).isEmpty();
@@ -151,10 +168,11 @@ final class Volumes implements Concern {
         troubles.add(
             new Trouble(
                 BEING_DELETED,
-                "volume claim %s is being deleted, and its data ends with the pod: %s"
-                    .formatted(view.claim(claim.ordinal()), replacement(view))));
+                "volume claim %s is being deleted, and its data ends with the pod: leave the pod alone, and run kubectl kelvin replace %s"
+                    .formatted(view.claim(claim.ordinal()), view.pod(claim.ordinal()))));
       } else if (!claim.deleting()
           && claim.capacity() == 0
+          && !Spare.isPending(view, claim.ordinal())
           && pod.filter(p -> p.trouble().contains("PersistentVolumeClaim")).isPresent()) {
         troubles.add(
             new Trouble(
@@ -174,22 +192,13 @@ final class Volumes implements Concern {
   /**
    * Whether the StatefulSet has to be replaced. It is not replaced while any write is refused,
    * because the new StatefulSet might be refused for the same reason. Nor does it get a size that
-   * is too small for a new member.
+   * is too small for the members that are to move.
    */
   private static boolean mayRenew(View view) {
     return view.facts().refusals().isEmpty()
         && view.facts().statefulSet().isPresent()
-        && !hasWantedTemplate(view)
-        && Misfits.neededBytes(view, lowered(view)) <= view.wanted().volumeBytes();
-  }
-
-  /** Whether new claims get the class and the size in the spec. */
-  static boolean hasWantedTemplate(View view) {
-    return view.facts()
-        .statefulSet()
-        .filter(set -> set.volumeBytes() == view.wanted().volumeBytes())
-        .filter(set -> set.storageClass().equals(view.wanted().storageClass()))
-        .isPresent();
+        && !view.hasWantedTemplate()
+        && obstacle(view).filter(why -> why.reason().equals(Misfits.TOO_MUCH_DATA)).isEmpty();
   }
 
   /** Leaves out the volumes that enforce no size, and whose file system has the wanted one. */

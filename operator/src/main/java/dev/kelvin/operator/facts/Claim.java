@@ -18,10 +18,9 @@ import java.util.Optional;
  *     claim; its volume may have data although its pod has never run
  * @param inherited whether the claim is of a cluster that an earlier KvCluster has founded
  * @param storageClass empty if the claim names none
- * @param oversized whether {@code spec.storage.size} was lowered below the size that it still
- *     requests
- * @param abandonedBy ID of the cluster that has given its volume up with an unreachable Kubernetes
- *     node; 0 for none
+ * @param provisioned whether its volume was made for it, so that another one can be made
+ * @param spare whether it is marked as made for the spare of a replacement
+ * @param abandonedBy ID of the cluster that has given its volume up for a replacement; 0 for none
  */
 public record Claim(
     int ordinal,
@@ -37,7 +36,8 @@ public record Claim(
     String storageClass,
     Origin origin,
     Instant created,
-    boolean oversized,
+    boolean provisioned,
+    boolean spare,
     long abandonedBy,
     UidMark uidMark) {
   /** Whose UID a claim is marked with. A restore keeps the mark, and gives the claim a new UID. */

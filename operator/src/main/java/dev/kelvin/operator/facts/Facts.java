@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param since since when the operator has handled the cluster without a break. A break is a
  *     restart of the operator, or a time in which the cluster was paused.
  * @param started when the KvCluster was created, or when its last hibernation ended
+ * @param unavailableSince since when the status says that the cluster is not available
  * @param tls the TLS of the cluster
  * @param auth the users of the cluster
  * @param freshId a random number that is not 0 and was never used before. A step that creates a
@@ -36,6 +37,7 @@ public record Facts(
     String upgrade,
     Instant since,
     Instant started,
+    Optional<Instant> unavailableSince,
     Tls tls,
     Auth auth,
     long freshId,

@@ -8,17 +8,29 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Where the pods of a cluster run, and where they could.
  *
+ * @param closedNodes the Kubernetes nodes that the pods select, and that are cordoned or not ready
+ * @param exclusive whether the scheduler never puts two of the pods on one Kubernetes node
  * @param outages by the ordinal of the pod that is known to be affected
  */
 @NullMarked
-public record Placement(Domains nodes, Domains zones, Map<Integer, Outage> outages) {
+public record Placement(
+    Domains nodes,
+    Domains zones,
+    Set<String> closedNodes,
+    boolean exclusive,
+    Map<Integer, Outage> outages) {
   public static final Placement UNKNOWN =
-      new Placement(new Domains(Map.of(), Set.of()), new Domains(Map.of(), Set.of()), Map.of());
+      new Placement(
+          new Domains(Map.of(), Set.of()),
+          new Domains(Map.of(), Set.of()),
+          Set.of(),
+          false,
+          Map.of());
 
   /**
    * The failure domains of one kind: Kubernetes nodes, or zones.
    *
-   * @param ofPods the domain of each pod that is known to have one, by ordinal
+   * @param ofPods by ordinal, the domain that a pod is known to be in, or to need for its volume
    * @param usable the domains that are known to accept a new pod of the cluster
    */
   public record Domains(Map<Integer, String> ofPods, Set<String> usable) {}
@@ -27,7 +39,7 @@ public record Placement(Domains nodes, Domains zones, Map<Integer, Outage> outag
    * A pod, or its volume, is tied to a Kubernetes node that is unreachable or was deleted.
    *
    * @param since from when on that is certain
-   * @param avoidable whether another Kubernetes node would accept the pod with a new volume
+   * @param cordoned whether that Kubernetes node is under maintenance
    */
-  public record Outage(Instant since, boolean avoidable) {}
+  public record Outage(Instant since, boolean cordoned) {}
 }

@@ -17,7 +17,7 @@ public enum Task {
   /** Waits for the demotion of the primary, and takes over. */
   PROMOTE,
   FAILOVER,
-  /** Tries out a volume of the kind that the members are to move to. */
+  /** Is only deleted: 0.6.0 tries out a new volume with it, and can have left it. */
   VOLUME;
 
   /** The name in labels, in messages and in the names of objects. */

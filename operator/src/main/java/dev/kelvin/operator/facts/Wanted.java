@@ -20,8 +20,10 @@ import java.util.Optional;
  * @param founding the snapshot to found the cluster from; empty if the cluster begins without data
  * @param recovery the recovery from a lost quorum that the spec asks for
  * @param hibernate whether the cluster is to have no pods
- * @param storageClass empty if the spec names none
+ * @param storageClass empty for the default class
  * @param replaceUnreachableAfter empty if members on unreachable Kubernetes nodes stay
+ * @param allowShrink whether a new volume may be smaller than the one before
+ * @param replacedMember ID of the member whose replacement somebody has requested; 0 for none
  */
 public record Wanted(
     String name,
@@ -39,7 +41,9 @@ public record Wanted(
     List<Slip> slips,
     Standby.Wish role,
     String storageClass,
-    Optional<Duration> replaceUnreachableAfter) {
+    Optional<Duration> replaceUnreachableAfter,
+    boolean allowShrink,
+    long replacedMember) {
   /** The largest {@code spec.replicas}. The schema refuses more. */
   public static final int MAX_REPLICAS = 7;
 

@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -169,7 +170,8 @@ public record Observation(
         unwritten,
         upgrade,
         since,
-        started(),
+        since(Condition.Type.HIBERNATED, _ -> true).orElse(created(cluster)),
+        since(Condition.Type.AVAILABLE, "False"::equals),
         TlsFacts.of(this),
         AuthFacts.of(this),
         freshId,
@@ -177,14 +179,16 @@ public record Observation(
         placement);
   }
 
-  private Instant started() {
+  /** Since when a condition has its status, if that is the one meant. */
+  private Optional<Instant> since(Condition.Type type, Predicate<String> meant) {
     return Stream.ofNullable(cluster.getStatus())
         .flatMap(status -> Stream.ofNullable(status.conditions()))
         .flatMap(List::stream)
-        .filter(condition -> Condition.Type.HIBERNATED.word().equals(condition.getType()))
+        .filter(
+            condition ->
+                type.word().equals(condition.getType()) && meant.test(condition.getStatus()))
         .map(condition -> Instant.parse(condition.getLastTransitionTime()))
-        .findFirst()
-        .orElse(created(cluster));
+        .findFirst();
   }
 
   /** Returns 0 if there is no StatefulSet, or if it does not hibernate. */
@@ -225,10 +229,31 @@ public record Observation(
         Optional.ofNullable(effective.spec().recovery())
             .map(r -> new RecoveryWish(r.name(), r.survivor())),
         effective.hibernate(),
-        Stream.concat(Slips.of(cluster, auth).stream(), editedImage().stream()).toList(),
+        Stream.concat(
+                Slips.of(cluster, auth).stream(),
+                Stream.of(editedImage(), keptSize(effective)).flatMap(Optional::stream))
+            .toList(),
         new Standby.Wish(effective.standby(), effective.failover()),
         effective.storageClass(),
-        effective.replaceUnreachableAfter());
+        effective.replaceUnreachableAfter(),
+        effective.allowShrink(),
+        annotation(cluster, Names.REPLACE)
+            .filter(id -> id.matches("\\p{XDigit}{1,16}"))
+            .map(HexFormat::fromHexDigitsToLong)
+            .orElse(0L));
+  }
+
+  private static Optional<Slip> keptSize(Effective effective) {
+    var kept = effective.storage().size();
+    return effective
+        .givenSize()
+        .filter(given -> !given.equals(kept))
+        .map(
+            given ->
+                new Slip(
+                    "SizeKept",
+                    "spec.storage.size is %s, and the members keep their %s: set it to %2$s, or set spec.storage.allowShrink to true"
+                        .formatted(given, kept)));
   }
 
   /** A policy may replace the image too, but then no other field manager has written an image. */
@@ -334,8 +359,8 @@ public record Observation(
                     storageClass(claim),
                     origin(claim),
                     created(claim),
-                    annotation(claim, Names.OVERSIZED)
-                        .equals(Optional.of(Long.toString(bytes(claim)))),
+                    annotation(claim, "volume.kubernetes.io/storage-provisioner").isPresent(),
+                    annotation(claim, Names.SPARE).isPresent(),
                     annotation(claim, Names.ABANDONED)
                         .map(HexFormat::fromHexDigitsToLong)
                         .orElse(0L),
@@ -357,7 +382,7 @@ public record Observation(
     return set.getSpec().getVolumeClaimTemplates().stream().findFirst();
   }
 
-  private static String storageClass(PersistentVolumeClaim claim) {
+  static String storageClass(PersistentVolumeClaim claim) {
     return Objects.requireNonNullElse(claim.getSpec().getStorageClassName(), "");
   }
 
@@ -431,7 +456,7 @@ public record Observation(
                             || !o.getUid().equals(statefulSet.getMetadata().getUid())));
   }
 
-  private static long bytes(PersistentVolumeClaim claim) {
+  static long bytes(PersistentVolumeClaim claim) {
     var size = claim.getSpec().getResources().getRequests().get("storage");
     return Quantity.getAmountInBytes(size).longValue();
   }

@@ -10,6 +10,7 @@ import dev.kelvin.operator.children.MemberResources;
 import dev.kelvin.operator.children.Names;
 import dev.kelvin.operator.children.PeerToken;
 import dev.kelvin.operator.children.PodTls;
+import dev.kelvin.operator.crd.KeptStatus;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.facts.Answer;
 import dev.kelvin.operator.facts.Migration;
@@ -101,6 +102,27 @@ public final class Observer {
     return Access.recorded(cluster)
         .orElseGet(() -> UnrecordedAccess.of(cluster, client))
         .with(Effective.of(cluster).spec());
+  }
+
+  /**
+   * What counts for the fields of volumes and replacements that the spec lacks.
+   *
+   * @throws IllegalArgumentException if a mark cannot be read
+   */
+  public KeptStatus kept(KvCluster cluster) {
+    if (cluster.getStatus() != null && cluster.getStatus().kept() != null) {
+      return Effective.of(cluster).kept();
+    }
+    var names = Children.names(cluster);
+    return UnrecordedVolumes.of(
+        cluster,
+        client
+            .apps()
+            .statefulSets()
+            .inNamespace(names.namespace())
+            .withName(names.statefulSet())
+            .get(),
+        claims(names, List.of(), 0));
   }
 
   /** The types of other projects that the API server has. */

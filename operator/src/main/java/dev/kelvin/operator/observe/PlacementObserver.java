@@ -1,6 +1,7 @@
 package dev.kelvin.operator.observe;
 
 import dev.kelvin.operator.children.Names;
+import dev.kelvin.operator.children.Scheduling;
 import dev.kelvin.operator.facts.Placement;
 import dev.kelvin.operator.facts.Placement.Domains;
 import dev.kelvin.operator.facts.Placement.Outage;
@@ -13,12 +14,14 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.NullMarked;
 
@@ -56,10 +59,19 @@ final class PlacementObserver {
     boolean trusted = now.isBefore(trustedUntil);
     var known = hosts;
     var nodes = new HashMap<Integer, String>();
+    var outages = new HashMap<Integer, Outage>();
     for (var pod : pods) {
-      Ordinals.of(cluster, pod.getMetadata().getName())
-          .filter(_ -> pod.getSpec().getNodeName() != null)
-          .ifPresent(ordinal -> nodes.put(ordinal, pod.getSpec().getNodeName()));
+      var ordinal = Ordinals.of(cluster, pod.getMetadata().getName());
+      if (ordinal.isEmpty()) {
+        continue;
+      }
+      var possible = possibleHosts(pod, claims, known);
+      Optional.ofNullable(pod.getSpec().getNodeName())
+          .or(() -> possible.filter(all -> all.size() == 1).map(all -> all.getFirst().name()))
+          .ifPresent(node -> nodes.put(ordinal.get(), node));
+      possible
+          .filter(all -> trusted && all.stream().allMatch(h -> h.unreachableSince().isPresent()))
+          .ifPresent(all -> outages.put(ordinal.get(), outage(pod, all)));
     }
     var zones = new HashMap<Integer, String>();
     nodes.forEach(
@@ -75,18 +87,48 @@ final class PlacementObserver {
         new Domains(
             zones,
             usable.stream().flatMap(host -> host.label(ZONE).stream()).collect(Collectors.toSet())),
-        trusted
-            ? outages(cluster, new Outages(known, pods, pod -> volumeAffinity(pod, claims)))
-            : Map.of());
+        known.values().stream()
+            .filter(host -> !host.open() && Scheduling.selects(rules, host.name(), host.labels()))
+            .map(Host::name)
+            .collect(Collectors.toSet()),
+        isExclusive(pods.getLast()),
+        outages);
   }
 
-  private static Map<Integer, Outage> outages(String cluster, Outages outages) {
-    var found = new HashMap<Integer, Outage>();
-    for (var pod : outages.pods()) {
-      Ordinals.of(cluster, pod.getMetadata().getName())
-          .ifPresent(ordinal -> outages.of(pod).ifPresent(outage -> found.put(ordinal, outage)));
+  /** Every topology has whole Kubernetes nodes as its smallest domains. */
+  private static boolean isExclusive(Pod pod) {
+    return Stream.ofNullable(pod.getSpec().getAffinity())
+        .flatMap(affinity -> Stream.ofNullable(affinity.getPodAntiAffinity()))
+        .flatMap(apart -> apart.getRequiredDuringSchedulingIgnoredDuringExecution().stream())
+        .anyMatch(
+            term -> Scheduling.selects(term.getLabelSelector(), pod.getMetadata().getLabels()));
+  }
+
+  /**
+   * The Kubernetes nodes to which a pod or its volume is tied. One that is not in the list may be
+   * new. If it was deleted, Kubernetes soon deletes its pod, and the next one shows whether the
+   * volume was tied to it.
+   */
+  private Optional<List<Host>> possibleHosts(
+      Pod pod, List<PersistentVolumeClaim> claims, Map<String, Host> known) {
+    if (pod.getSpec().getNodeName() != null) {
+      return Optional.ofNullable(known.get(pod.getSpec().getNodeName())).map(List::of);
     }
-    return found;
+    return volumeAffinity(pod, claims)
+        .map(
+            selector ->
+                known.values().stream()
+                    .filter(host -> Scheduling.selects(selector, host.name(), host.labels()))
+                    .toList());
+  }
+
+  private static Outage outage(Pod pod, List<Host> unreachable) {
+    return new Outage(
+        unreachable.stream()
+            .flatMap(host -> host.unreachableSince().stream())
+            .max(Comparator.naturalOrder())
+            .orElseGet(() -> Instant.parse(pod.getMetadata().getCreationTimestamp())),
+        unreachable.stream().anyMatch(Host::cordoned));
   }
 
   private Optional<NodeSelector> volumeAffinity(Pod pod, List<PersistentVolumeClaim> claims) {
@@ -115,7 +157,11 @@ final class PlacementObserver {
         expiry = now.plus(LIFE).plus(LIFE_PER_NODE.multipliedBy(hosts.size()));
         var fresh = new HashMap<String, Host>();
         Pages.forEach(
-            client.nodes(), node -> fresh.put(node.getMetadata().getName(), Host.of(node)));
+            client.nodes(),
+            node ->
+                fresh.put(
+                    node.getMetadata().getName(),
+                    Host.of(node, hosts.get(node.getMetadata().getName()), now)));
         hosts = fresh;
         trustedUntil = expiry.plus(LIFE);
       }

@@ -12,13 +12,11 @@ import dev.kelvin.operator.children.PodTls;
 import dev.kelvin.operator.children.StandbyTasks;
 import dev.kelvin.operator.children.TaskBuilder;
 import dev.kelvin.operator.children.TaskObject;
-import dev.kelvin.operator.children.VolumeTask;
 import dev.kelvin.operator.crd.FromEtcd;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.crd.KvClusterStatus;
 import dev.kelvin.operator.crd.MigrationStatus;
 import dev.kelvin.operator.facts.Migration;
-import dev.kelvin.operator.facts.Operation;
 import dev.kelvin.operator.facts.Task;
 import dev.kelvin.operator.facts.TaskRun;
 import dev.kelvin.operator.facts.Tasks;
@@ -72,10 +70,6 @@ final class TaskObserver {
         .filter(_ -> effective.hibernate())
         .ifPresent(backup -> built.put(Task.HIBERNATE, BackupTasks.last(builder, backup)));
     effective.backup().ifPresent(backup -> built.putAll(StandbyTasks.of(builder, backup)));
-    Optional.ofNullable(cluster.getStatus())
-        .map(KvClusterStatus::operation)
-        .filter(operation -> Operation.Kind.MOVE.word().equals(operation.kind()))
-        .ifPresent(_ -> built.put(Task.VOLUME, VolumeTask.of(builder)));
     var present =
         built.isEmpty() && !memory.mayHaveTasks() ? Map.<Task, HasMetadata>of() : present(cluster);
     memory.mayHaveTasks(!built.isEmpty() || !present.isEmpty());

@@ -1,5 +1,7 @@
 package dev.kelvin.operator.report;
 
+import dev.kelvin.operator.children.Effective;
+import dev.kelvin.operator.crd.KeptStatus;
 import dev.kelvin.operator.crd.KvClusterStatus;
 import dev.kelvin.operator.crd.KvClusterStatus.AuthStatus;
 import dev.kelvin.operator.crd.KvClusterStatus.FoundingStatus;
@@ -11,6 +13,7 @@ import dev.kelvin.operator.facts.Operation;
 import dev.kelvin.operator.facts.Operation.Kind;
 import dev.kelvin.operator.facts.Recorded;
 import dev.kelvin.operator.facts.Recovery;
+import dev.kelvin.operator.facts.VolumeSpec;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Arrays;
@@ -43,7 +46,8 @@ public final class Records {
           Optional.ofNullable(status.operation()).map(Records::operation),
           managed(status),
           position(status),
-          Optional.ofNullable(status.revisionsSkippedAt()).map(Instant::parse));
+          Optional.ofNullable(status.revisionsSkippedAt()).map(Instant::parse),
+          Optional.ofNullable(status.kept()).filter(k -> k.size() != null).map(Records::volumes));
     } catch (DateTimeException | NullPointerException e) {
       // A time is invalid, or a part of a record is missing.
       throw new IllegalArgumentException("a record in the status: " + e.getMessage(), e);
@@ -60,6 +64,13 @@ public final class Records {
   /** The log position that the cluster has reached; empty if none is known. */
   public static String position(KvClusterStatus status) {
     return Optional.ofNullable(status).map(KvClusterStatus::logPosition).orElse("");
+  }
+
+  private static VolumeSpec volumes(KeptStatus kept) {
+    return new VolumeSpec(
+        Effective.bytes(kept.size()),
+        Objects.requireNonNullElse(kept.storageClassName(), ""),
+        Set.copyOf(Objects.requireNonNullElse(kept.unfinishedEdits(), List.of())));
   }
 
   private static Set<String> names(List<String> listed) {

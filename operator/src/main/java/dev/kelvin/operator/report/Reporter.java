@@ -3,6 +3,7 @@ package dev.kelvin.operator.report;
 import com.google.common.collect.Range;
 import dev.kelvin.operator.children.Access;
 import dev.kelvin.operator.children.Children;
+import dev.kelvin.operator.crd.KeptStatus;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.crd.KvClusterStatus;
 import dev.kelvin.operator.crd.KvClusterStatus.MemberStatus;
@@ -87,15 +88,15 @@ public final class Reporter {
   }
 
   /**
-   * Records who gets into a cluster, unless the status says so already.
+   * Records what the omitted fields of a spec keep, unless the status says so already.
    *
    * @return the cluster after the write
    * @throws KubernetesClientException with 409 if another client has written in the meantime
    */
-  public KvCluster access(KvCluster read, Access access, Instant now) {
-    return Access.recorded(read).equals(Optional.of(access))
+  public KvCluster records(KvCluster read, Access access, KeptStatus kept, Instant now) {
+    return Access.recorded(read).equals(Optional.of(access)) && kept.equals(read.getStatus().kept())
         ? read
-        : write(read, StatusReport.withAccess(read.getStatus(), access), CONFIRMATION, now);
+        : write(read, StatusReport.withRecords(read.getStatus(), access, kept), CONFIRMATION, now);
   }
 
   private KvCluster write(KvCluster read, KvClusterStatus after, Duration pause, Instant now) {
@@ -149,6 +150,7 @@ public final class Reporter {
         s.restored(),
         s.security(),
         s.access(),
+        s.kept(),
         s.role(),
         s.standby(),
         null,

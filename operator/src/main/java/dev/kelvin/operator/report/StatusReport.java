@@ -3,6 +3,7 @@ package dev.kelvin.operator.report;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kelvin.operator.children.Access;
+import dev.kelvin.operator.crd.KeptStatus;
 import dev.kelvin.operator.crd.KvClusterStatus;
 import dev.kelvin.operator.crd.KvClusterStatus.MemberStatus;
 import dev.kelvin.operator.crd.KvClusterStatus.Role;
@@ -16,6 +17,7 @@ import dev.kelvin.operator.facts.Facts;
 import dev.kelvin.operator.facts.NodeStatus;
 import dev.kelvin.operator.facts.Pod;
 import dev.kelvin.operator.facts.Recorded;
+import dev.kelvin.operator.facts.Sizes;
 import dev.kelvin.operator.facts.Standby;
 import dev.kelvin.operator.facts.StatefulSet;
 import dev.kelvin.operator.facts.Tls.Mode;
@@ -30,12 +32,10 @@ import java.util.stream.Collectors;
 
 /** Builds the status that follows from a decision. */
 public final class StatusReport {
-  private static final long MIB = 1 << 20;
-  private static final long GIB = 1 << 30;
   private static final KvClusterStatus NOTHING =
       new KvClusterStatus(
           null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-          null, null, null, null, null, null, null, null, null, null);
+          null, null, null, null, null, null, null, null, null, null, null);
 
   private StatusReport() {}
 
@@ -66,7 +66,7 @@ public final class StatusReport {
                 c ->
                     condition(
                         c.type(),
-                        c.holds() ? "True" : "False",
+                        c.holds() ? "True" : c.known() ? "False" : "Unknown",
                         c.reason(),
                         c.message(),
                         wanted.generation(),
@@ -80,9 +80,9 @@ public final class StatusReport {
             .map(e -> e.getKey() + "=" + e.getValue())
             .collect(Collectors.joining(",")),
         summary.leader().map(wanted::pod).orElse(null),
-        summary.version().orElse(null),
+        summary.version().orElse(last.version()),
         recorded.founding().map(f -> Records.hex(f.clusterId())).orElse(null),
-        members(facts, summary),
+        members(facts, summary, last),
         decision.operation().map(Records::write).orElse(null),
         recorded.founding().map(Records::write).orElse(null),
         recorded.recovery().map(r -> Records.write(r, wanted.pod(r.survivor()))).orElse(null),
@@ -99,6 +99,7 @@ public final class StatusReport {
         facts.tasks().backups().restored().map(BackupReport::point).orElse(last.restored()),
         security(facts, last.security()),
         last.access(),
+        last.kept() == null ? null : summary.volumes().map(last.kept()::with).orElse(last.kept()),
         role,
         leader.isPresent() ? StandbyReport.of(leader.get().standby()) : last.standby(),
         position.isEmpty() ? null : position,
@@ -152,6 +153,7 @@ public final class StatusReport {
         s.restored(),
         s.security(),
         s.access(),
+        s.kept(),
         s.role(),
         s.standby(),
         s.logPosition(),
@@ -160,17 +162,18 @@ public final class StatusReport {
   }
 
   /**
-   * The status with another record of access.
+   * The status with other records of what omitted fields keep.
    *
    * @param before the present status, or null
    */
-  static KvClusterStatus withAccess(KvClusterStatus before, Access access) {
+  static KvClusterStatus withRecords(KvClusterStatus before, Access access, KeptStatus kept) {
     var json = new ObjectMapper();
     ObjectNode status = json.valueToTree(before == null ? NOTHING : before);
     if (!status.has("access") && status.has("auth")) {
       // The spec may have lost its lists before there was a record of them. That deletes no user.
       status.putObject("auth");
     }
+    status.set("kept", json.valueToTree(kept));
     return json.convertValue(status.put("access", access.text()), KvClusterStatus.class);
   }
 
@@ -202,16 +205,16 @@ public final class StatusReport {
   /** The capacity of the largest volume. */
   private static String capacity(Facts facts) {
     long bytes = facts.claims().stream().mapToLong(Claim::capacity).max().orElse(0);
-    if (bytes == 0) {
-      return null;
-    }
-    return bytes % GIB == 0
-        ? bytes / GIB + "Gi"
-        : bytes % MIB == 0 ? bytes / MIB + "Mi" : Long.toString(bytes);
+    return bytes == 0 ? null : Sizes.quantity(bytes);
   }
 
-  private static List<MemberStatus> members(Facts facts, Summary summary) {
-    return summary.members().stream().map(m -> member(facts, m)).toList();
+  /** While no member answers, the last known ones stay. */
+  private static List<MemberStatus> members(Facts facts, Summary summary, KvClusterStatus last) {
+    return summary.members().isEmpty() && last.members() != null
+        ? last.members().stream()
+            .map(m -> new MemberStatus(m.pod(), m.id(), m.role(), false, null, m.version(), null))
+            .toList()
+        : summary.members().stream().map(m -> member(facts, m)).toList();
   }
 
   private static MemberStatus member(Facts facts, OneMember m) {

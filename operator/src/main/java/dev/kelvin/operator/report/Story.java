@@ -3,10 +3,12 @@ package dev.kelvin.operator.report;
 import dev.kelvin.operator.crd.KvClusterStatus;
 import dev.kelvin.operator.decide.Alarms;
 import dev.kelvin.operator.decide.Condition;
+import dev.kelvin.operator.decide.Conditions;
 import dev.kelvin.operator.decide.OtherHistories;
 import dev.kelvin.operator.decide.Step;
 import dev.kelvin.operator.facts.Founding;
 import dev.kelvin.operator.facts.Recovery;
+import dev.kelvin.operator.facts.Sizes;
 import dev.kelvin.operator.facts.Wanted;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -110,24 +112,29 @@ public record Story(String reason, String message, boolean warning) {
                   "deletes the volume claim of %s: %s",
                   wanted.pod(claim.ordinal()),
                   why);
-          case Step.MarkOversized(var claim, _) ->
-              normal(
-                  "VolumeOversized",
-                  "%s is to move to a smaller volume",
-                  wanted.pod(claim.ordinal()));
-          case Step.MarkAbandoned(var claim, _) ->
-              warning(
-                  "VolumeAbandoned",
-                  "gives up the volume of %s: its Kubernetes node is unreachable",
-                  wanted.pod(claim.ordinal()));
+          case Step.MarkSpare(var claim, boolean spare) ->
+              spare
+                  ? normal(
+                      "SpareAdded", "%s is the spare of a replacement", wanted.pod(claim.ordinal()))
+                  : normal("SpareKept", "%s stays, with its volume", wanted.pod(claim.ordinal()));
+          case Step.MarkAbandoned(var claim, long cluster) ->
+              cluster == 0
+                  ? normal(
+                      "VolumeKept",
+                      "%s keeps its member and its volume",
+                      wanted.pod(claim.ordinal()))
+                  : normal(
+                      "VolumeAbandoned", "gives up the volume of %s", wanted.pod(claim.ordinal()));
           case Step.GrowVolume(var claim, long bytes) ->
               normal(
                   "VolumeGrows",
-                  "the volume of %s is to have %d bytes",
+                  "the volume of %s is to have %s",
                   wanted.pod(claim.ordinal()),
-                  bytes);
+                  Sizes.quantity(bytes));
           case Step.RenewStatefulSet _ ->
-              normal("StatefulSetRenewed", "renews the StatefulSet and leaves its pods");
+              normal(
+                  "StatefulSetRenewed",
+                  "creates the StatefulSet again for the new spec.storage, and keeps its pods");
           case Step.Demote(_, boolean primary) ->
               primary
                   ? normal("Demoted", "makes the cluster a standby, which takes no writes")
@@ -165,7 +172,7 @@ public record Story(String reason, String message, boolean warning) {
                             && c.getReason().equals(condition.reason()));
     boolean serious =
         condition.type() == Condition.Type.DEGRADED
-            && Stream.of(Alarms.REASONS, Condition.REFUSALS, Condition.DATA_TROUBLES)
+            && Stream.of(Alarms.REASONS, Conditions.SERIOUS)
                 .anyMatch(reasons -> reasons.contains(condition.reason()));
     // MemberStories has an event for each other history.
     boolean risk =

@@ -49,6 +49,7 @@ class ActorTest {
             Optional.empty(),
             Optional.empty(),
             "",
+            Optional.empty(),
             Optional.empty());
     assertEquals(after, Actor.recorded(Recorded.NOTHING, new Step.RecordFounding(FOUNDING)));
     assertEquals(after, Actor.recorded(Recorded.NOTHING, new Step.AdoptFounding(FOUNDING)));
@@ -63,6 +64,7 @@ class ActorTest {
             Optional.empty(),
             Optional.of(USERS),
             "",
+            Optional.empty(),
             Optional.empty());
     assertEquals(
         new Recorded(
@@ -71,6 +73,7 @@ class ActorTest {
             Optional.empty(),
             Optional.of(USERS),
             "",
+            Optional.empty(),
             Optional.empty()),
         Actor.recorded(before, new Step.RecordRecovery(RECOVERY)));
   }
@@ -91,6 +94,7 @@ class ActorTest {
             Optional.empty(),
             Optional.empty(),
             "",
+            Optional.empty(),
             Optional.empty());
     assertEquals(before, Actor.recorded(before, new Step.Bootstrap(0, FOUNDING, false)));
     assertEquals(before, Actor.recorded(before, new Step.Recover(RECOVERY)));
@@ -132,7 +136,9 @@ class ActorTest {
             List.of(),
             Standby.Wish.PRIMARY,
             "",
-            Optional.empty());
+            Optional.empty(),
+            false,
+            0);
     var facts =
         new Facts(
             wanted,
@@ -145,6 +151,7 @@ class ActorTest {
             "",
             NOON,
             NOON,
+            Optional.empty(),
             Tls.NONE,
             Auth.NONE,
             1,
@@ -156,7 +163,13 @@ class ActorTest {
             budget,
             Optional.empty(),
             List.of(),
-            new Summary(Optional.empty(), Optional.empty(), List.of(), 0, Optional.empty()));
+            new Summary(
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                0,
+                Optional.empty(),
+                Optional.empty()));
     var cluster = new KvCluster();
     cluster.setMetadata(new ObjectMetaBuilder().withName("demo").withNamespace("shop").build());
     var seen =

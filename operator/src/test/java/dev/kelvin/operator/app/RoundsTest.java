@@ -88,8 +88,10 @@ class RoundsTest {
     for (var field : List.of("tls", "auth")) {
       held.withObject("/spec").putIfAbsent(field, held.objectNode().put("enabled", false));
     }
-    var access = Effective.of(Serialization.unmarshal(held.toString(), KvCluster.class)).access();
-    held.withObject("/status").put("access", access.text());
+    var effective = Effective.of(Serialization.unmarshal(held.toString(), KvCluster.class));
+    held.withObject("/status")
+        .put("access", effective.access().text())
+        .putPOJO("kept", effective.kept());
     api.put(CLUSTER, held.toString());
   }
 

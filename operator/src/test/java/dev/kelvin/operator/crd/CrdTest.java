@@ -2,6 +2,7 @@ package dev.kelvin.operator.crd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.annotation.JsonClassDescription;
@@ -240,9 +241,9 @@ class CrdTest {
   void omittedFieldsHaveDefaults() {
     assertEquals("3", property("spec", "replicas").getDefault().toString());
     assertEquals("{}", property("spec", "storage").getDefault().toString());
-    assertEquals(
-        "\"10Gi\"",
-        property("spec", "storage").getProperties().get("size").getDefault().toString());
+    assertNull(
+        property("spec", "storage").getProperties().get("size").getDefault(),
+        "an omission would change the size");
     assertEquals(
         "\"Retain\"",
         property("spec", "storage").getProperties().get("whenScaled").getDefault().toString());

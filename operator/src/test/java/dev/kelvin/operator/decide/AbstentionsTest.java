@@ -110,6 +110,6 @@ class AbstentionsTest {
     var risk = given.condition(Condition.Type.AT_RISK);
     assertSays(
         risk, "OtherHistory", "demo-1 keeps writes that the cluster lacks (revisions 5 to 9");
-    assertSays(risk, "OtherHistory", "deleted with its volume");
+    assertSays(risk, "OtherHistory", "unless its Kubernetes node is lost");
   }
 }

@@ -128,6 +128,7 @@ class BackingUpTest {
             "",
             Claim.Origin.OTHER,
             Given.NOW,
+            true,
             false,
             0,
             Claim.UidMark.OWN));

@@ -224,6 +224,7 @@ class ConditionsTest {
             "",
             Claim.Origin.OTHER,
             Given.NOW,
+            true,
             false,
             0,
             Claim.UidMark.OWN));

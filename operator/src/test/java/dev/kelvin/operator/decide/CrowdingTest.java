@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kelvin.operator.facts.Placement;
 import dev.kelvin.operator.facts.Placement.Domains;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -27,7 +28,8 @@ class CrowdingTest {
       String nodes, String usableNodes, String zones, String usableZones) {
     var given = Given.cluster(nodes.length());
     given.placement =
-        new Placement(domains(nodes, usableNodes), domains(zones, usableZones), Map.of());
+        new Placement(
+            domains(nodes, usableNodes), domains(zones, usableZones), Set.of(), false, Map.of());
     assertTrue(given.condition(Condition.Type.READY).holds());
     return given.condition(Condition.Type.AT_RISK);
   }

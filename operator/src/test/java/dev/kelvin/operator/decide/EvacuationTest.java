@@ -6,17 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.operator.decide.Step.ClaimId;
 import dev.kelvin.operator.facts.Operation.Kind;
-import dev.kelvin.operator.facts.Placement;
 import dev.kelvin.operator.facts.Placement.Outage;
-import dev.kelvin.operator.facts.Task;
-import dev.kelvin.operator.facts.TaskRun;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/** The member of pod 2 is lost with the Kubernetes node c. */
 class EvacuationTest {
   private static final Instant DUE = Given.NOW.minus(Duration.ofMinutes(10));
   private static final ClaimId CLAIM = new ClaimId(2, "claim-2");
@@ -30,41 +27,67 @@ class EvacuationTest {
     given.lose(2);
     given.pod(2).unreachable = DUE;
     given.pod(2).deleting = true;
-    outage(given, new Outage(DUE, true));
+    given.outages.put(2, new Outage(DUE, false));
     return given;
   }
 
-  private static void outage(Given given, Outage outage) {
-    given.placement =
-        new Placement(Placement.UNKNOWN.nodes(), Placement.UNKNOWN.zones(), Map.of(2, outage));
+  /** A spare has shown that a pod and a volume can be had, and the member is removed. */
+  private static Given removed(boolean provisioned) {
+    var given = stranded(3);
+    given.place("a b c", "a b d");
+    assertEquals(Given.applyChildren(4, 10), given.step());
+    assertEquals(Kind.REPLACE, given.decision().operation().orElseThrow().kind());
+    given.addSpare();
+    given.claim(3, claim -> claim.provisioned = provisioned);
+    given.place("a b c d", "a b d");
+    assertEquals(MARK, given.step());
+    given.claim(2, claim -> claim.abandonedBy = Given.CLUSTER);
+    assertEquals(REMOVE, given.step());
+    given.removeMember(2);
+    return given;
   }
 
   private static void assertWaits(Given given, String text) {
     assertInstanceOf(Step.Wait.class, given.step());
     var degraded = given.condition(Condition.Type.DEGRADED);
-    assertEquals("NodeUnreachable", degraded.reason());
+    assertTrue(degraded.message().contains("node of demo-2 is unreachable: "), degraded.message());
     assertTrue(degraded.message().contains(text), degraded.message());
   }
 
   @Test
-  void theMemberGoesFirstThenTheClaimThenThePod() {
-    var given = stranded(3);
-    assertEquals(MARK, given.step());
-    assertEquals(Kind.REPLACE, given.decision().operation().orElseThrow().kind());
-    given.claim(2, claim -> claim.abandonedBy = Given.CLUSTER);
-    assertEquals(REMOVE, given.step());
-    given.removeMember(2);
+  void theSpareMakesRoomThenTheClaimGoesThenThePod() {
+    var given = removed(true);
+    assertEquals(Given.applyChildren(3, 10), given.step());
+    given.setSize = 3;
+    assertWaits(given, "when the spare pod has joined or ended");
+    given.pods.remove(3);
+    assertEquals(3, assertInstanceOf(Step.DeleteClaim.class, given.step()).claim().ordinal());
+    given.claims.remove(3);
     assertEquals(new Step.DeleteClaim(CLAIM, WHY), given.step());
     given.claim(2, claim -> claim.deleting = true);
     assertEquals(FORCE, given.step());
   }
 
   @Test
+  void aSpareWithAStaticVolumeJoinsAndStaysUntilThereIsAnotherPlace() {
+    var given = removed(false);
+    assertEquals(3, assertInstanceOf(Step.Join.class, given.step()).ordinal());
+    given.addPod(3);
+    given.members.add(Given.member(3, false));
+    assertWaits(given, "needs a Kubernetes node without a member");
+    given.place("a b c d", "a b d e");
+    assertEquals(new Step.DeleteClaim(CLAIM, WHY), given.step());
+  }
+
+  @Test
   void withoutVolumesOnlyThePodGoes() {
     var given = stranded(3);
     given.ephemeral = true;
+    given.addSpare();
     assertEquals(REMOVE, given.step());
     given.removeMember(2);
+    given.pods.remove(3);
+    given.setSize = 3;
     assertEquals(FORCE, given.step());
   }
 
@@ -74,8 +97,17 @@ class EvacuationTest {
     given.pod(2).unreachable = DUE.plusSeconds(1);
     assertWaits(given, "from 2026-01-01T12:00:01Z on");
     given = stranded(3);
-    outage(given, new Outage(DUE.plusSeconds(2), true));
+    given.outages.put(2, new Outage(DUE.plusSeconds(2), false));
     assertWaits(given, "from 2026-01-01T12:00:02Z on");
+  }
+
+  @Test
+  void aMemberOnACordonedKubernetesNodeIsWaitedForUnlessSomebodyAsks() {
+    var given = stranded(3);
+    given.outages.put(2, new Outage(DUE, true));
+    assertWaits(given, "it is cordoned");
+    given.replacedMember = 102;
+    assertEquals(Given.applyChildren(4, 10), given.step());
   }
 
   @Test
@@ -88,7 +120,7 @@ class EvacuationTest {
   @Test
   void aMemberStaysIfNothingIsKnownOfItsKubernetesNode() {
     var given = stranded(3);
-    given.placement = Placement.UNKNOWN;
+    given.outages.clear();
     assertEquals("PodNotReady", given.waits());
   }
 
@@ -100,36 +132,44 @@ class EvacuationTest {
   }
 
   @Test
-  void allOtherVotersMustBeHealthyAlthoughAQuorumWouldDo() {
-    var given = stranded(5);
-    given.lose(4);
-    assertWaits(given, "as soon as all other members are healthy voters");
+  void theOtherVotersMustBeAHealthyQuorum() {
+    var given = stranded(3);
+    given.addSpare();
+    given.pod(1).unreachable();
+    assertWaits(given, "once the other voters are a healthy quorum");
   }
 
   @Test
-  void oneMemberIsReplacedAtATime() {
+  void oneSpareStandsInForOneMember() {
     var given = stranded(5);
     given.removeMember(4);
     given.pod(4).down();
-    assertWaits(given, "as soon as the other pods have become members");
+    given.addSpare();
+    assertEquals(5, assertInstanceOf(Step.Join.class, given.step()).ordinal());
+    given.addPod(5);
+    given.members.add(Given.member(5, false));
+    assertWaits(given, "when the other pods have joined");
   }
 
   @Test
   void nothingIsGivenUpWithoutAPlaceForTheNewPod() {
     var given = stranded(3);
-    outage(given, new Outage(DUE, false));
-    assertWaits(given, "as soon as another Kubernetes node can take the pod");
+    given.place("a b c", "a b");
+    assertWaits(given, "needs a Kubernetes node without a member");
     given.removeMember(2);
-    assertWaits(given, "as soon as another Kubernetes node can take the pod");
+    assertWaits(given, "needs a Kubernetes node without a member");
   }
 
   @Test
-  void nothingIsGivenUpWhileNewVolumesFail() {
+  void nothingIsGivenUpForASpareThatIsPendingOrBesideAMember() {
     var given = stranded(3);
-    given.wantedClass = "fsat";
-    given.templateClass = "fsat";
-    given.runs.put(Task.VOLUME, new TaskRun(TaskRun.State.WAITING, true, "unbound claim"));
-    assertWaits(given, "as soon as a volume can be had");
+    given.addSpare();
+    given.place("a b c b", "a b d");
+    assertWaits(given, "its Kubernetes node b has a member");
+    given.place("a b c", "a b d");
+    given.pod(3).down();
+    given.pod(3).trouble = "unbound claim";
+    assertWaits(given, "demo-3 runs (unbound claim)");
   }
 
   @Test
@@ -138,7 +178,7 @@ class EvacuationTest {
     given.ancestors = List.of(6L);
     given.removeMember(2);
     given.claim(2, claim -> claim.abandonedBy = 6);
-    assertWaits(given, "as soon as you delete the volume claim data-demo-2");
+    assertWaits(given, "data-demo-2 can hold writes that this cluster lacks");
     given.claim(2, claim -> claim.abandonedBy = Given.CLUSTER);
     assertEquals(new Step.DeleteClaim(CLAIM, WHY), given.step());
   }
@@ -151,6 +191,7 @@ class EvacuationTest {
     given.operation = given.decision().operation();
     assertEquals("PodRestarts", given.waits());
     given.replaceUnreachableAfter = Optional.of(Duration.ofMinutes(10));
+    given.addSpare();
     assertEquals(MARK, given.step());
   }
 
@@ -162,5 +203,19 @@ class EvacuationTest {
     given.removeMember(1);
     given.removeMember(2);
     assertEquals(FORCE, given.step());
+  }
+
+  @Test
+  void anEmptyPodLeavesTheKubernetesNodeOfARestartingVoter() {
+    var given = stranded(3);
+    given.exclusive = true;
+    given.leader = -1;
+    given.addSpare();
+    given.pod(1).down();
+    given.pod(1).started = false;
+    given.place("a b c b", "a b d");
+    assertEquals(3, assertInstanceOf(Step.DeleteClaim.class, given.step()).claim().ordinal());
+    given.claim(3, claim -> claim.deleting = true);
+    assertEquals(3, assertInstanceOf(Step.DeletePod.class, given.step()).ordinal());
   }
 }

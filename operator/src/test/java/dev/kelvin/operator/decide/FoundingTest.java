@@ -92,6 +92,7 @@ class FoundingTest {
             "",
             Claim.Origin.OTHER,
             Given.NOW,
+            true,
             false,
             0,
             Claim.UidMark.OWN));

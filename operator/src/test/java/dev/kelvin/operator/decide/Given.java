@@ -24,6 +24,7 @@ import dev.kelvin.operator.facts.Task;
 import dev.kelvin.operator.facts.TaskRun;
 import dev.kelvin.operator.facts.Tasks;
 import dev.kelvin.operator.facts.Tls;
+import dev.kelvin.operator.facts.VolumeSpec;
 import dev.kelvin.operator.facts.Wanted;
 import dev.kelvin.operator.facts.Wanted.RecoveryWish;
 import java.time.Duration;
@@ -33,6 +34,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -103,7 +105,8 @@ final class Given {
     String storageClass;
     Claim.Origin origin;
     Instant created;
-    boolean oversized;
+    boolean provisioned;
+    boolean spare;
     long abandonedBy;
     Claim.UidMark uidMark;
 
@@ -115,7 +118,8 @@ final class Given {
       storageClass = claim.storageClass();
       origin = claim.origin();
       created = claim.created();
-      oversized = claim.oversized();
+      provisioned = claim.provisioned();
+      spare = claim.spare();
       abandonedBy = claim.abandonedBy();
       uidMark = claim.uidMark();
     }
@@ -150,9 +154,15 @@ final class Given {
   String wantedClass = "";
   String templateClass = "";
   Optional<Duration> replaceUnreachableAfter = Optional.of(Duration.ofMinutes(10));
+  boolean allowShrink;
+  long replacedMember;
+  Optional<VolumeSpec> volumes = Optional.of(new VolumeSpec(10, "", Set.of()));
+  Optional<Instant> unavailableSince = Optional.of(Instant.EPOCH);
   List<Long> ancestors = List.of();
   String children = "digest";
   Placement placement = Placement.UNKNOWN;
+  final Map<Integer, Placement.Outage> outages = new TreeMap<>();
+  boolean exclusive;
   Tls tls = Tls.NONE;
   Auth auth = Auth.NONE;
   Optional<Auth.Managed> managed = Optional.empty();
@@ -222,6 +232,7 @@ final class Given {
         "",
         Claim.Origin.EARLIER_TEMPLATE,
         Instant.EPOCH,
+        true,
         false,
         0,
         Claim.UidMark.OWN);
@@ -243,7 +254,8 @@ final class Given {
         c.storageClass(),
         c.origin(),
         c.created(),
-        c.oversized(),
+        c.provisioned(),
+        c.spare(),
         c.abandonedBy(),
         c.uidMark());
   }
@@ -268,7 +280,8 @@ final class Given {
             c.storageClass,
             c.origin,
             c.created,
-            c.oversized,
+            c.provisioned,
+            c.spare,
             c.abandonedBy,
             c.uidMark));
   }
@@ -285,6 +298,35 @@ final class Given {
     var pod = addPod(ordinal);
     pod.blank(1000 + ordinal);
     return pod;
+  }
+
+  /** A pod after the last one that waits with a new claim of the present template. */
+  APod addSpare() {
+    setSize = replicas + 1;
+    var pod = addWaiting(replicas);
+    claim(
+        replicas,
+        claim -> {
+          claim.storageClass = templateClass;
+          claim.origin = Claim.Origin.TEMPLATE;
+          claim.created = NOW;
+          claim.spare = true;
+        });
+    return pod;
+  }
+
+  /** Names the Kubernetes node of each pod, and those that take a new pod. */
+  void place(String ofPods, String usable) {
+    var names = List.of(ofPods.split(" "));
+    var nodes = new TreeMap<Integer, String>();
+    names.forEach(name -> nodes.put(nodes.size(), name));
+    placement =
+        new Placement(
+            new Placement.Domains(nodes, Set.of(usable.split(" "))),
+            Placement.UNKNOWN.zones(),
+            Set.of(),
+            false,
+            Map.of());
   }
 
   APod pod(int ordinal) {
@@ -342,8 +384,10 @@ final class Given {
             List.of(),
             standbyWish,
             wantedClass,
-            replaceUnreachableAfter),
-        new Recorded(recorded, recovery, operation, managed, "seen", skipped),
+            replaceUnreachableAfter,
+            allowShrink,
+            replacedMember),
+        new Recorded(recorded, recovery, operation, managed, "seen", skipped, volumes),
         set
             ? Optional.of(
                 new StatefulSet(
@@ -368,11 +412,12 @@ final class Given {
         upgrade,
         since,
         created,
+        unavailableSince,
         tls,
         auth,
         FRESH,
         new Tasks(runs, missing, migration, backups),
-        placement);
+        new Placement(placement.nodes(), placement.zones(), Set.of(), exclusive, outages));
   }
 
   private Pod pod(APod p) {

@@ -74,7 +74,8 @@ class LastCopyTest {
   void theOnlyPodStaysWhileItsVolumeIsBeingDeleted() {
     var given = Given.cluster(1);
     deleteClaim(given, 0);
-    assertSays(given, Condition.Type.DEGRADED, "VolumeBeingDeleted", "set replicas: 3");
+    assertSays(
+        given, Condition.Type.DEGRADED, "VolumeBeingDeleted", "run kubectl kelvin replace demo-0");
     assertEquals(1, given.decision().budget());
     given.outdated(0);
     assertEquals("DataWouldBeLost", given.waits());
@@ -117,6 +118,7 @@ class LastCopyTest {
                 "",
                 Claim.Origin.OTHER,
                 Given.NOW,
+                true,
                 false,
                 0,
                 Claim.UidMark.OWN));

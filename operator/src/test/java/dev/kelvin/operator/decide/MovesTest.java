@@ -13,52 +13,59 @@ import dev.kelvin.operator.facts.NodeStatus.State;
 import dev.kelvin.operator.facts.Operation.Kind;
 import dev.kelvin.operator.facts.Task;
 import dev.kelvin.operator.facts.TaskRun;
+import dev.kelvin.operator.facts.VolumeSpec;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+/** Members that work get new volumes. */
 class MovesTest {
-  private static final Step TRIAL = new Step.StartTask(Task.VOLUME);
+  private static final Step SPARE = Given.applyChildren(4, 10);
 
   /** The template has the new class, and the status has the operation. */
   private static Given moving(int size) {
     var given = Given.cluster(size);
     given.wantedClass = "fast";
     given.templateClass = "fast";
-    begin(given);
-    return given;
-  }
-
-  private static void begin(Given given) {
     given.operation = given.decision().operation();
     assertEquals(Kind.MOVE, given.operation.orElseThrow().kind());
-  }
-
-  private static Given tried(int size) {
-    var given = moving(size);
-    given.runs.put(Task.VOLUME, new TaskRun(TaskRun.State.SUCCEEDED, true, ""));
     return given;
   }
 
-  private static void moved(Given given, int ordinal) {
-    given.runs.clear();
+  private static Given withSpare(int size) {
+    var given = moving(size);
+    given.addSpare();
+    joined(given, size);
+    return given;
+  }
+
+  private static void joined(Given given, int ordinal) {
+    boolean spare = ordinal == given.replicas;
+    given.addPod(ordinal);
+    given.removeMember(ordinal);
+    given.members.add(Given.member(ordinal, false));
     given.claim(
         ordinal,
         claim -> {
           claim.storageClass = "fast";
           claim.origin = Origin.TEMPLATE;
-          claim.created = Given.NOW;
+          claim.spare = spare;
         });
   }
 
   private static void removed(Given given, int ordinal) {
-    given.runs.clear();
     given.removeMember(ordinal);
     given.pod(ordinal).state = State.REMOVED;
   }
 
-  private static Step removal(int ordinal) {
-    return new Step.Remove(Given.CLUSTER, 100 + ordinal, ordinal, "it moves to a new volume");
+  private static void assertRemoves(int ordinal, Given given) {
+    var claim = new ClaimId(ordinal, "claim-" + ordinal);
+    assertEquals(new Step.MarkAbandoned(claim, Given.CLUSTER), given.step());
+    given.claim(ordinal, marked -> marked.abandonedBy = Given.CLUSTER);
+    assertEquals(ordinal, assertInstanceOf(Step.Remove.class, given.step()).ordinal());
   }
 
   private static int deletedClaim(Given given) {
@@ -77,67 +84,176 @@ class MovesTest {
     assertFalse(given.condition(Condition.Type.READY).holds());
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 7})
+  void theSpareComesFirstAndLeavesLastWithItsClaim(int size) {
+    var given = moving(size);
+    assertEquals(Given.applyChildren(size + 1, 10), given.step());
+    given.addSpare();
+    given.claim(size, claim -> claim.spare = false);
+    assertEquals(new Step.MarkSpare(new ClaimId(size, "claim-" + size), true), given.step());
+    given.claim(size, claim -> claim.spare = true);
+    assertEquals(size, assertInstanceOf(Step.Join.class, given.step()).ordinal());
+    joined(given, size);
+    for (int ordinal = size - 1; ordinal >= 0; ordinal--) {
+      if (ordinal == 0) {
+        given.leader = assertInstanceOf(Step.Transfer.class, given.step()).ordinal();
+        assertEquals(1, given.leader);
+      }
+      assertRemoves(ordinal, given);
+      removed(given, ordinal);
+      assertEquals(ordinal, deletedClaim(given));
+      given.claim(ordinal, claim -> claim.deleting = true);
+      assertEquals(ordinal, assertInstanceOf(Step.DeletePod.class, given.step()).ordinal());
+      assertEquals("AllWell", given.condition(Condition.Type.DEGRADED).reason());
+      joined(given, ordinal);
+    }
+    given.leader = 0;
+    assertEquals(size, assertInstanceOf(Step.Remove.class, given.step()).ordinal());
+    removed(given, size);
+    assertEquals(Given.applyChildren(size, 10), given.step());
+    given.setSize = size;
+    given.pods.remove(size);
+    assertEquals(size, deletedClaim(given));
+    given.claim(size, claim -> claim.spare = false);
+    assertEquals("AsSpecified", given.waits(), "a claim that was there before is retained");
+    assertEquals(
+        Optional.of(new VolumeSpec(10, "fast", Set.of())), given.decision().summary().volumes());
+  }
+
   @Test
   void aMemberSendsItsClientsAwayBeforeItIsRemovedAndOnlyOneAtATime() {
-    var given = tried(3);
+    var given = withSpare(3);
     given.drainsAtOnce = false;
     assertEquals(new Step.Drain(2, 102), given.step());
-
     given.pod(2).drain = NodeStatus.Drain.BEGUN;
     given.pod(2).ready = false;
     assertEquals("Draining", given.waits());
     assertFalse(given.condition(Condition.Type.DEGRADED).holds());
-
     given.pod(2).drain = NodeStatus.Drain.DONE;
-    assertEquals(removal(2), given.step());
-
+    assertRemoves(2, given);
     given.leader = 2;
-    assertEquals("Draining", given.waits());
+    assertInstanceOf(Step.Transfer.class, given.step());
   }
 
   @Test
-  void volumesStayIfTheSpecNamesNoClass() {
+  void aSpareThatIsPendingCostsNothingAndGoesWithItsCause() {
+    var given = moving(3);
+    given.addSpare().down();
+    given.pod(3).trouble = "unbound claim";
+    given.claim(3, claim -> claim.capacity = 0);
+    assertEquals("SparePending", given.waits());
+    assertTrue(given.condition(Condition.Type.READY).message().contains("unbound claim"));
+    assertFalse(given.condition(Condition.Type.DEGRADED).holds());
+    assertEquals(2, given.decision().budget());
+    assertEquals(given.volumes, given.decision().summary().volumes(), "the class is not kept");
+    given.wantedClass = "";
+    assertEquals(Given.applyChildren(3, 10), given.step());
+  }
+
+  @Test
+  void aSpreadClusterMovesOnlyWithAFreeKubernetesNode() {
+    var given = moving(3);
+    given.place("a b c", "a b c");
+    assertEquals("NoFreeNode", given.waits());
+    assertTrue(given.condition(Condition.Type.STALLED).holds());
+    assertEquals(Optional.empty(), given.decision().operation());
+    given.place("a a c", "a b c");
+    assertEquals(SPARE, given.step());
+    given.place("a b c", "a b c d");
+    assertEquals(SPARE, given.step());
+    given.addSpare();
+    given.place("a b c b", "a b c d");
+    assertEquals("NoFreeNode", given.waits());
+    var said = given.condition(Condition.Type.STALLED).message();
+    assertTrue(said.endsWith("kubectl delete pvc/data-demo-3 pod/demo-3"), said);
+    given.place("a b c d", "a b c d");
+    assertInstanceOf(Step.Join.class, given.step());
+  }
+
+  @Test
+  void aMemberOnACordonedKubernetesNodeStaysUnlessAnotherIsFree() {
+    var given = withSpare(3);
+    joined(given, 1);
+    joined(given, 0);
+    given.place("a b c d", "a b d");
+    assertEquals("NoFreeNode", given.waits());
+    given.place("a b c d", "a b d e");
+    assertRemoves(2, given);
+  }
+
+  @Test
+  void aRollingUpdateGoesBeforeAMoveWhoseSpareHasNotJoined() {
+    var given = moving(3);
+    given.outdated(0, 1, 2);
+    assertEquals(Kind.ROLLOUT, given.decision().operation().orElseThrow().kind());
+    given = withSpare(3);
+    given.outdated(0, 1, 2, 3);
+    assertRemoves(2, given);
+  }
+
+  @Test
+  void theSpareBecomesAnOrdinaryMemberIfTheClusterGrows() {
+    var given = withSpare(3);
+    given.replicas = 5;
+    given.setSize = 5;
+    assertEquals(new Step.MarkSpare(new ClaimId(3, "claim-3"), false), given.step());
+  }
+
+  @Test
+  void volumesStayIfNoEditHasAskedForOthers() {
     var given = Given.cluster(3);
     given.claim(1, claim -> claim.storageClass = "slow");
     assertEquals("AsSpecified", given.waits());
-  }
-
-  @Test
-  void noMemberLeavesBeforeANewVolumeWasWrittenTo() {
-    var given = moving(3);
-    assertEquals(TRIAL, given.step());
-    given.runs.put(Task.VOLUME, new TaskRun(TaskRun.State.WAITING, true, "unbound claim"));
-    assertEquals("VolumeTrial", given.waits());
-    assertTrue(given.condition(Condition.Type.READY).message().contains("unbound claim"));
-    given.runs.put(Task.VOLUME, new TaskRun(TaskRun.State.SUCCEEDED, false, ""));
-    assertEquals(TRIAL, given.step());
-    given.runs.put(Task.VOLUME, new TaskRun(TaskRun.State.SUCCEEDED, true, ""));
-    assertEquals(removal(2), given.step());
-  }
-
-  @Test
-  void aSlipIsRevertedWithoutATrace() {
-    var given = moving(3);
-    given.runs.put(Task.VOLUME, new TaskRun(TaskRun.State.WAITING, true, "unbound claim"));
-    given.wantedClass = "";
-    assertEquals(new Step.RenewStatefulSet(), given.step());
-    given.templateClass = "";
-    assertEquals(new Step.DeleteTask(Task.VOLUME), given.step());
-    given.runs.clear();
+    given.wantedClass = "slow";
+    given.templateClass = "slow";
+    given.volumes = Optional.of(new VolumeSpec(10, "slow", Set.of()));
     assertEquals("AsSpecified", given.waits());
-    assertEquals(Optional.empty(), given.decision().operation());
+    var risk = given.condition(Condition.Type.AT_RISK);
+    assertEquals("VolumesKept", risk.reason());
+    assertTrue(risk.message().contains("demo-0, demo-2"), risk.message());
   }
 
   @Test
-  void theClaimGoesAfterItsMemberAndThePodAfterItsClaim() {
+  void aRequestReplacesOnlyTheMemberThatItNames() {
+    var given = Given.cluster(3);
+    given.replacedMember = 999;
+    assertEquals("AsSpecified", given.waits());
+    given.replacedMember = 101;
+    assertEquals(SPARE, given.step());
+    assertEquals("demo-1", given.decision().operation().orElseThrow().target());
+    given.addSpare();
+    joined(given, 3);
+    assertRemoves(1, given);
+    given.replacedMember = 0;
+    assertEquals(new Step.MarkAbandoned(new ClaimId(1, "claim-1"), 0), given.step());
+  }
+
+  @Test
+  void aRequestGivesAMemberWithoutAVolumeANewPod() {
+    var given = Given.cluster(3);
+    given.ephemeral = true;
+    given.replacedMember = 101;
+    given.addSpare();
+    joined(given, 3);
+    assertEquals(1, assertInstanceOf(Step.Remove.class, given.step()).ordinal());
+    removed(given, 1);
+    assertEquals(1, assertInstanceOf(Step.DeletePod.class, given.step()).ordinal());
+  }
+
+  @Test
+  void aMoveThatHasRemovedAMemberWithoutASpareGoesOnAndSaysWhatIsLacking() {
     var given = moving(3);
     given.removeMember(2);
     assertEquals("PodsStarting", given.waits());
+    assertEquals("TooFewVoters", given.condition(Condition.Type.DEGRADED).reason());
+    assertEquals(
+        "2 of 2 voters are healthy, and the spec asks for 3",
+        given.condition(Condition.Type.AVAILABLE).message());
     given.pod(2).state = State.REMOVED;
     assertEquals(2, deletedClaim(given));
-    given.claim(2, claim -> claim.deleting = true);
-    assertEquals(2, assertInstanceOf(Step.DeletePod.class, given.step()).ordinal());
-    assertEquals("AllWell", given.condition(Condition.Type.DEGRADED).reason());
+    given.runs.put(Task.VOLUME, new TaskRun(TaskRun.State.SUCCEEDED, false, ""));
+    assertEquals(new Step.DeleteTask(Task.VOLUME), given.step());
   }
 
   @Test
@@ -149,6 +265,21 @@ class MovesTest {
   }
 
   @Test
+  void aVolumeWithAnotherHistoryStaysInAMoveAndInAScaleDown() {
+    var given = withSpare(1);
+    given.pod(0).otherHistories = List.of("revisions 5 to 9 are in a folder");
+    assertEquals("OtherHistory", given.waits());
+    given = Given.cluster(3);
+    given.replicas = 1;
+    given.removeMember(2);
+    given.setSize = 2;
+    given.pod(1).otherHistories = List.of("revisions 5 to 9 are in a folder");
+    assertInstanceOf(Step.Remove.class, given.step());
+    given.deleteClaims = true;
+    assertEquals("OtherHistory", given.waits());
+  }
+
+  @Test
   void noClaimGoesWhileThatOfAMemberIsBeingDeleted() {
     var given = moving(3);
     removed(given, 2);
@@ -157,68 +288,25 @@ class MovesTest {
   }
 
   @Test
-  void theLeaderMovesLastAndHandsOverFirst() {
-    var given = moving(3);
-    given.leader = 2;
-    moved(given, 1);
-    assertEquals(removal(0), given.step());
-    moved(given, 0);
-    assertInstanceOf(Step.Transfer.class, given.step());
-    given.leader = 0;
-    assertEquals(removal(2), given.step());
-    moved(given, 2);
-    assertEquals("AsSpecified", given.waits());
-  }
-
-  @Test
   void nobodyMovesWhileAnyVoterIsUnwellAlthoughAQuorumWouldStay() {
-    var given = tried(5);
+    var given = withSpare(5);
     given.lose(1);
     assertEquals("QuorumAtRisk", given.waits());
-    given = tried(5);
-    given.pod(1).ready = false;
+    given = withSpare(5);
+    given.pod(5).ready = false;
     assertEquals("QuorumAtRisk", given.waits());
   }
 
   @Test
-  void aMemberWhoseClaimIsBeingDeletedMovesFirstUnlessThereAreTwo() {
-    var given = tried(5);
+  void membersWhoseClaimsAreBeingDeletedCanBeReplacedAndHoldUpTheOthers() {
+    var given = withSpare(3);
     given.claim(1, claim -> claim.deleting = true);
-    assertEquals(1, assertInstanceOf(Step.Remove.class, given.step()).ordinal());
-    given.claim(2, claim -> claim.deleting = true);
-    assertEquals("QuorumAtRisk", given.waits());
-  }
-
-  @Test
-  void theOnlyMemberGetsASecondOneThatLeavesWithItsClaim() {
-    assertEquals(TRIAL, moving(1).step());
-    var given = tried(1);
-    assertEquals(Given.applyChildren(2, 10), given.step());
-    given.setSize = 2;
-    given.addWaiting(1);
-    assertEquals(1, deletedClaim(given), "a claim of the old class, from a scale-down");
-    given.addPod(1);
-    given.members.add(Given.member(1, false));
-    moved(given, 1);
-    assertInstanceOf(Step.Transfer.class, given.step());
-    given.leader = 1;
-    assertEquals(removal(0), given.step());
-    removed(given, 0);
-    assertEquals(0, deletedClaim(given));
-
-    given.addPod(0);
-    given.members.add(Given.member(0, false));
-    moved(given, 0);
-    assertInstanceOf(Step.Transfer.class, given.step());
-    given.leader = 0;
+    given.claim(0, claim -> claim.deleting = true);
+    assertEquals("DataWouldBeLost", given.waits());
+    given.replacedMember = 101;
     assertEquals(1, assertInstanceOf(Step.Remove.class, given.step()).ordinal());
     removed(given, 1);
-    assertEquals(Given.applyChildren(1, 10), given.step());
-    given.setSize = 1;
-    given.pods.remove(1);
-    assertEquals(1, deletedClaim(given));
-    given.claim(1, claim -> claim.created = Given.NOW.minusSeconds(60));
-    assertEquals("AsSpecified", given.waits(), "a claim that was there before is retained");
+    assertEquals(1, assertInstanceOf(Step.DeletePod.class, given.step()).ordinal());
   }
 
   @Test
@@ -245,8 +333,7 @@ class MovesTest {
     given.wantedBytes = 20;
     given.volumeBytes = 20;
     given.claims.replaceAll((o, _) -> Given.claim(o, given.marked, 10, false));
-    begin(given);
-    assertEquals(TRIAL, given.step());
+    assertEquals(Given.applyChildren(4, 20), given.step());
   }
 
   @Test
@@ -257,23 +344,23 @@ class MovesTest {
     assertEquals("DataDoesNotFit", given.waits());
     assertTrue(given.condition(Condition.Type.STALLED).holds());
     stores(given, 2);
-    assertEquals(new Step.MarkOversized(new ClaimId(0, "claim-0"), 10), given.step());
-    given.claim(0, claim -> claim.oversized = true);
     assertEquals(new Step.RenewStatefulSet(), given.step());
     given.volumeBytes = 6;
-    begin(given);
-    assertEquals(TRIAL, given.step());
+    assertEquals(Given.applyChildren(2, 6), given.step());
     stores(given, 3);
     assertEquals("DataDoesNotFit", given.waits());
   }
 
   @Test
-  void aClaimThatAPersonHasExpandedStays() {
+  void aClaimThatAPersonHasExpandedDoesNotShrinkUnasked() {
     var given = Given.cluster(3);
     given.claims.replaceAll((o, _) -> Given.claim(o, given.marked, 50, true));
     assertEquals("AsSpecified", given.waits());
     given.wantedClass = "fast";
     given.templateClass = "fast";
+    assertEquals("VolumeWouldShrink", given.waits());
+    given.allowShrink = true;
+    assertEquals(SPARE, given.step());
     stores(given, 20);
     assertEquals("DataDoesNotFit", given.waits());
   }

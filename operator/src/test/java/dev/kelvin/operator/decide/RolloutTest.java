@@ -262,6 +262,7 @@ class RolloutTest {
             "",
             Claim.Origin.OTHER,
             Given.NOW,
+            true,
             false,
             0,
             Claim.UidMark.OWN));

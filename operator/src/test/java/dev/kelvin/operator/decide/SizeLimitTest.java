@@ -59,7 +59,7 @@ class SizeLimitTest {
     assertEquals("AsSpecified", given.waits());
     given.wantedBytes = SHARED_BYTES + 1;
     given.volumeBytes = given.wantedBytes;
-    assertEquals("MoveBegins", given.waits());
+    assertEquals(Given.applyChildren(4, given.wantedBytes), given.step());
   }
 
   @Test

@@ -3,6 +3,8 @@ package dev.kelvin.operator.model;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import dev.kelvin.operator.decide.Decide;
 import dev.kelvin.operator.decide.Decision;
 import dev.kelvin.operator.decide.Step;
@@ -17,15 +19,19 @@ import dev.kelvin.operator.facts.Migration;
 import dev.kelvin.operator.facts.NodeStatus;
 import dev.kelvin.operator.facts.Placement;
 import dev.kelvin.operator.facts.Pod;
+import dev.kelvin.operator.facts.Recorded;
 import dev.kelvin.operator.facts.Standby;
 import dev.kelvin.operator.facts.StatefulSet;
 import dev.kelvin.operator.facts.Tasks;
 import dev.kelvin.operator.facts.Tls;
+import dev.kelvin.operator.facts.VolumeSpec;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.LongFunction;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** The model finds what other operators did wrong: each mistake here ends some seed's run. */
@@ -130,7 +136,8 @@ class BrokenDecisionsTest {
                         "",
                         c.origin(),
                         c.created(),
-                        c.oversized(),
+                        c.provisioned(),
+                        c.spare(),
                         c.abandonedBy(),
                         c.uidMark()))
             .toList(),
@@ -139,6 +146,7 @@ class BrokenDecisionsTest {
         facts.upgrade(),
         facts.since(),
         facts.started(),
+        facts.unavailableSince(),
         facts.tls(),
         facts.auth(),
         facts.freshId(),
@@ -227,21 +235,10 @@ class BrokenDecisionsTest {
     caughtDeciding(
         (facts, now) ->
             Decide.decide(
-                new Facts(
-                    facts.wanted(),
+                changed(
+                    facts,
                     facts.recorded(),
-                    facts.statefulSet(),
                     facts.pods().stream().map(BrokenDecisionsTest::trusted).toList(),
-                    facts.claims(),
-                    facts.refusals(),
-                    facts.unwritten(),
-                    facts.upgrade(),
-                    facts.since(),
-                    facts.started(),
-                    facts.tls(),
-                    facts.auth(),
-                    facts.freshId(),
-                    Tasks.NONE,
                     Placement.UNKNOWN),
                 now),
         // Takes an election at a bad moment: no early seed has it.
@@ -398,12 +395,13 @@ class BrokenDecisionsTest {
   }
 
   @Test
-  void movingAMemberBeforeAVolumeCanBeHad() {
+  void movingAMemberBeforeItsSuccessorIsThere() {
     caughtInMoves(
         (facts, right) ->
             leader(facts)
                 .filter(
-                    _ -> right.step() instanceof Step.Wait(var why, _) && why.equals("VolumeTrial"))
+                    _ ->
+                        right.step() instanceof Step.Wait(var why, _) && why.equals("SparePending"))
                 .filter(
                     l -> l.members().size() >= 3 && l.members().stream().allMatch(Member::active))
                 .flatMap(
@@ -412,7 +410,118 @@ class BrokenDecisionsTest {
                             .filter(m -> m.id() != l.member())
                             .findFirst()
                             .map(m -> new Step.Remove(l.cluster(), m.id(), m.ordinal(), "moves"))),
+        "and leaves fewer healthy voters");
+  }
+
+  private static void caughtWithPlacement(UnaryOperator<Placement> mistake, String finding) {
+    caughtIn(
+        seed ->
+            Scenario.withMoves(
+                seed,
+                (facts, now) ->
+                    Decide.decide(
+                        changed(
+                            facts,
+                            facts.recorded(),
+                            facts.pods(),
+                            mistake.apply(facts.placement())),
+                        now)),
+        0,
+        finding);
+  }
+
+  private static Facts changed(
+      Facts facts, Recorded recorded, List<Pod> pods, Placement placement) {
+    return new Facts(
+        facts.wanted(),
+        recorded,
+        facts.statefulSet(),
+        pods,
+        facts.claims(),
+        facts.refusals(),
+        facts.unwritten(),
+        facts.upgrade(),
+        facts.since(),
+        facts.started(),
+        facts.unavailableSince(),
+        facts.tls(),
+        facts.auth(),
+        facts.freshId(),
+        facts.tasks(),
+        placement);
+  }
+
+  @Test
+  void takingMaintenanceForAFailure() {
+    caughtWithPlacement(
+        p ->
+            new Placement(
+                p.nodes(),
+                p.zones(),
+                p.closedNodes(),
+                p.exclusive(),
+                Maps.transformValues(p.outages(), o -> new Placement.Outage(o.since(), false))),
         "is wanted and has its data");
+  }
+
+  @Test
+  void lettingTheSpareJoinBesideAMember() {
+    caughtWithPlacement(
+        p -> new Placement(p.zones(), p.zones(), Set.of(), false, p.outages()),
+        "machine that has a member");
+  }
+
+  @Test
+  void takingEveryDifferenceFromTheSpecForAnEdit() {
+    caughtIn(
+        seed ->
+            Scenario.withMoves(
+                seed,
+                (facts, now) -> {
+                  var r = facts.recorded();
+                  var edited =
+                      new Recorded(
+                          r.founding(),
+                          r.recovery(),
+                          r.operation(),
+                          r.auth(),
+                          r.position(),
+                          r.skipped(),
+                          r.volumes()
+                              .map(
+                                  v ->
+                                      new VolumeSpec(
+                                          v.bytes(),
+                                          v.storageClass(),
+                                          Sets.union(
+                                              v.unfinished(), Set.of(VolumeSpec.Edit.CLASS)))));
+                  return Decide.decide(
+                      changed(facts, edited, facts.pods(), facts.placement()), now);
+                }),
+        0,
+        "its data");
+  }
+
+  @Test
+  void takingSilenceForALostQuorum() {
+    caughtIn(
+        seed ->
+            Scenario.withMoves(
+                seed,
+                (facts, now) -> {
+                  var pods = facts.pods().stream().filter(pod -> pod.node().isPresent()).toList();
+                  var right = Decide.decide(facts, now);
+                  var said =
+                      Decide.decide(changed(facts, facts.recorded(), pods, facts.placement()), now);
+                  return new Decision(
+                      right.step(),
+                      right.budget(),
+                      right.operation(),
+                      said.conditions(),
+                      right.summary());
+                }),
+        0,
+        "while a quorum serves");
   }
 
   @Test

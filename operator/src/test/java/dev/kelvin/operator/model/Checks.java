@@ -79,22 +79,17 @@ final class Checks {
           raft.kube.claims.values().stream().anyMatch(c -> c.disk.member == member)
               || raft.kube.pods.values().stream().anyMatch(p -> p.disk.member == member);
       check(
-          unwanted || raft.specChanged || !dataThere || isReplaced(raft, next, member),
+          unwanted || raft.specChanged || !dataThere || isReplaced(raft, member),
           "removes %d, which is wanted and has its data",
           member);
     }
   }
 
-  /** Whether a member has to leave its volume, and may: all others run. */
-  private static boolean isReplaced(ModelRaft raft, Config next, long member) {
+  /** Whether a member has a cause to leave its volume. */
+  private static boolean isReplaced(ModelRaft raft, long member) {
     var kube = raft.kube;
-    boolean stranded =
-        kube.pods.values().stream()
-            .anyMatch(p -> p.disk.member == member && p.unreachableSince.isPresent());
-    boolean moves =
-        kube.claims.values().stream().anyMatch(c -> c.disk.member == member && c.maker != kube.set)
-            && !kube.wanted.storageClass().equals(ModelKube.MISSING_CLASS);
-    return (stranded || moves) && raft.living(next) == next.voters().size();
+    return kube.claims.values().stream().anyMatch(c -> c.disk.member == member && c.mayGo)
+        || kube.pods.values().stream().anyMatch(p -> p.disk.member == member && p.mayGo);
   }
 
   private static void joins(ModelRaft raft, Config truth, Step.Join join) {
@@ -104,7 +99,11 @@ final class Checks {
         known.members().stream().anyMatch(m -> m.learner() && m.ordinal() != join.ordinal())
             || raft.kube.pods.values().stream()
                 .anyMatch(
-                    p -> p.running && p.joining && p.hiddenFor == 0 && p.ordinal != join.ordinal());
+                    p ->
+                        p.running
+                            && p.joining
+                            && p.hiddenFor + p.silentFor == 0
+                            && p.ordinal != join.ordinal());
     boolean inAlready =
         known.members().stream().anyMatch(m -> m.learner() && m.ordinal() == join.ordinal());
     check(inAlready || !other, "two changes at once: %s", join);

@@ -3,8 +3,11 @@ package dev.kelvin.operator.model;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.operator.decide.Decide;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -13,6 +16,18 @@ import org.junit.jupiter.api.Test;
  * -Dkelvin.operator.seed=N} replays one; {@code -Dkelvin.operator.seeds=N} runs so many fresh ones.
  */
 class ModelClusterTest {
+  /** What the lives with replacements must reach, so that their checks mean something. */
+  private static final List<String> EVENTS =
+      List.of(
+          "why=it moves to a new volume",
+          "why=its replacement was requested",
+          "ForceDeletePod",
+          "advice: add one",
+          "advice: kubectl delete",
+          "advice: is cordoned",
+          "advice: Unschedulable",
+          "upgrade in the middle of a move");
+
   /** The API server refuses a template now and then: seeds below 0. */
   @Test
   void everySpecIsReachedWithoutDataLossAlsoIfSomeAreRefused() {
@@ -48,17 +63,16 @@ class ModelClusterTest {
   @Test
   void membersMoveToOtherVolumesAndAwayFromDeadMachinesWithoutDataLoss() {
     int seeds = Integer.getInteger("kelvin.operator.seeds", 200);
-    int moves = 0;
-    int evacuations = 0;
-    for (long seed = 0; seed < seeds; seed++) {
+    long first = Long.getLong("kelvin.operator.seed", 0);
+    var lives = new TreeMap<String, Integer>();
+    for (long seed = first; seed < first + seeds; seed++) {
       var scenario = Scenario.withMoves(seed, Decide::decide);
       scenario.run();
-      moves += scenario.story().contains("it moves to a new volume") ? 1 : 0;
-      evacuations += scenario.story().contains("ForceDeletePod") ? 1 : 0;
+      for (var event : EVENTS) {
+        lives.merge(event, scenario.story().contains(event) ? 1 : 0, Integer::sum);
+      }
     }
-    assertTrue(
-        Math.min(moves, evacuations) > seeds / 4,
-        "only %d lives with a move, and %d with a dead machine".formatted(moves, evacuations));
+    assertTrue(Collections.min(lives.values()) >= seeds / 25, "too few lives have these: " + lives);
   }
 
   @Test

@@ -1,12 +1,15 @@
 package dev.kelvin.operator.model;
 
+import dev.kelvin.operator.crd.KeptStatus;
 import dev.kelvin.operator.facts.Claim.UidMark;
 import dev.kelvin.operator.facts.Founding;
 import dev.kelvin.operator.facts.Recorded;
 import dev.kelvin.operator.facts.Recovery;
 import dev.kelvin.operator.facts.Tls.Mode;
 import dev.kelvin.operator.facts.Wanted;
+import dev.kelvin.operator.model.ModelMachines.Machine;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
@@ -25,6 +28,9 @@ final class ModelKube {
   /** Its volumes cannot grow. */
   static final String FIXED_CLASS = "fixed";
 
+  /** Its volumes are made by hand, cannot grow, and can be claimed once. */
+  static final String STATIC_CLASS = "static";
+
   /** A claim and its volume. */
   static final class Claim {
     final int ordinal;
@@ -33,7 +39,8 @@ final class ModelKube {
     Optional<Founding> founding = Optional.empty();
     long bytes;
     boolean deleting;
-    boolean oversized;
+    boolean spare;
+    Optional<KeptStatus> kept = Optional.empty();
     long abandonedBy;
     UidMark uidMark = UidMark.NONE;
 
@@ -42,8 +49,11 @@ final class ModelKube {
 
     final Instant created;
 
-    /** Its volume is on a machine that is gone. */
-    boolean stranded;
+    /** Where its volume is; null while it has none. */
+    Machine machine;
+
+    /** What the people behind the model know: it was made for a spare, or has a cause to go. */
+    boolean mayGo;
 
     Claim(int ordinal, String uid, Set maker, Instant created) {
       this.ordinal = ordinal;
@@ -54,7 +64,11 @@ final class ModelKube {
     }
 
     boolean isBound() {
-      return !maker.storageClass.equals(MISSING_CLASS);
+      return machine != null;
+    }
+
+    boolean canGrow() {
+      return !List.of(FIXED_CLASS, STATIC_CLASS).contains(maker.storageClass);
     }
   }
 
@@ -79,6 +93,7 @@ final class ModelKube {
     String storageClass = "";
     boolean snapshot;
     int sizeBeforeHibernation;
+    Optional<KeptStatus> kept = Optional.empty();
     Optional<Founding> founding = Optional.empty();
     Optional<Recovery> recovery = Optional.empty();
   }
@@ -110,8 +125,7 @@ final class ModelKube {
   /** Whether a template has an optional restore from a target without backups. */
   Predicate<String> hasEmptyTarget = _ -> false;
 
-  /** The spec that the Job with a new volume was made for. */
-  Optional<Wanted> trial = Optional.empty();
+  final ModelMachines machines = new ModelMachines();
 
   final ModelBackups backups = new ModelBackups();
 
@@ -142,23 +156,29 @@ final class ModelKube {
     backups.tick(random, pods.values().stream().anyMatch(ModelPod::leads));
     for (var pod : pods.values()) {
       pod.hiddenFor = Math.max(0, pod.hiddenFor - 1);
+      pod.silentFor = Math.max(0, pod.silentFor - 1);
       pod.deadFor = Math.max(0, pod.deadFor - 1);
     }
     pods.values().removeIf(p -> p.deleting && p.deadFor == 0 && random.nextInt(3) > 0);
     claims
         .values()
         .removeIf(
-            c -> c.deleting && (!pods.containsKey(c.ordinal) || pods.get(c.ordinal).unscheduled));
+            c ->
+                c.deleting
+                    && (!pods.containsKey(c.ordinal) || pods.get(c.ordinal).machine == null));
     if (set != null && random.nextInt(4) > 0) {
       set.revision = "of " + set.children + (set.tls == Mode.OFF ? "" : " with TLS " + set.tls);
       set.settled = true;
       scale();
     }
     for (var pod : pods.values()) {
+      if (pod.machine == null && !pod.deleting) {
+        machines.schedule(pod, this);
+      }
       if (!pod.running
           && !pod.deleting
           && pod.deadFor == 0
-          && !pod.unscheduled
+          && pod.machine != null
           && !pod.revision.contains("bad")) {
         if (--pod.startsIn < 0) {
           start(pod);
@@ -182,7 +202,6 @@ final class ModelKube {
 
   private void create(int ordinal) {
     Disk disk;
-    boolean unscheduled = false;
     if (wanted.ephemeral()) {
       disk = new Disk();
     } else {
@@ -191,14 +210,10 @@ final class ModelKube {
         return;
       }
       disk = claim.disk;
-      unscheduled = !claim.isBound() || claim.stranded;
     }
     var pod = new ModelPod(ordinal, uid(), set.revision, disk, random.nextInt(4));
     pod.tls = set.tls;
-    pod.unscheduled = unscheduled;
-    if (unscheduled && claims.get(ordinal).stranded) {
-      pod.unreachableSince = Optional.of(now);
-    }
+    pod.created = now;
     pod.withoutBackup = set.snapshot && hasEmptyTarget.test(set.children);
     pods.put(ordinal, pod);
   }
@@ -231,28 +246,30 @@ final class ModelKube {
   /** The machine under a pod dies, and comes back some time. */
   void kill(ModelPod pod, int steps) {
     pod.stop();
-    pod.deadFor = steps;
+    pod.deadFor = Math.max(pod.deadFor, steps);
   }
 
-  /** The machine under a pod dies with its volume, and comes back only by {@link #revive}. */
-  void strand(ModelPod pod) {
-    kill(pod, Integer.MAX_VALUE);
-    pod.unreachableSince = Optional.of(now);
-    Optional.ofNullable(claims.get(pod.ordinal)).ifPresent(claim -> claim.stranded = true);
+  /** A machine dies with its volumes, and comes back only by {@link #revive}. */
+  void strand(Machine machine) {
+    machine.unreachableSince = Optional.of(now);
+    podsOn(machine).forEach(pod -> kill(pod, Integer.MAX_VALUE));
   }
 
-  void revive(ModelPod pod) {
-    pod.deadFor = 0;
-    pod.unreachableSince = Optional.empty();
-    var claim = Optional.ofNullable(claims.get(pod.ordinal));
-    claim.ifPresent(c -> c.stranded = false);
-    pod.unscheduled &= claim.filter(c -> c.disk == pod.disk && c.isBound()).isEmpty();
+  void revive(Machine machine) {
+    machine.unreachableSince = Optional.empty();
+    machine.deleted = false;
+    podsOn(machine).forEach(pod -> pod.deadFor = 0);
+  }
+
+  List<ModelPod> podsOn(Machine machine) {
+    return pods.values().stream().filter(pod -> pod.machine == machine).toList();
   }
 
   /** As a restore does it: the claim has its annotations and its volume, and a new UID. */
   void createAgain(Claim old) {
     var claim = new Claim(old.ordinal, uid(), old.maker, now.plusSeconds(1));
     claim.disk = old.disk;
+    claim.machine = old.machine;
     claim.founding = old.founding;
     claim.uidMark = old.uidMark == UidMark.NONE ? UidMark.NONE : UidMark.FOREIGN;
     claims.put(old.ordinal, claim);

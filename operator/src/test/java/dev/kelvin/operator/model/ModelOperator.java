@@ -2,6 +2,7 @@ package dev.kelvin.operator.model;
 
 import dev.kelvin.format.Feature;
 import dev.kelvin.operator.decide.Agreement;
+import dev.kelvin.operator.decide.Condition;
 import dev.kelvin.operator.decide.Decision;
 import dev.kelvin.operator.decide.Step;
 import dev.kelvin.operator.decide.Step.ClaimId;
@@ -15,14 +16,13 @@ import dev.kelvin.operator.facts.Member;
 import dev.kelvin.operator.facts.Migration;
 import dev.kelvin.operator.facts.NodeStatus;
 import dev.kelvin.operator.facts.NodeStatus.State;
+import dev.kelvin.operator.facts.Operation;
 import dev.kelvin.operator.facts.Placement;
 import dev.kelvin.operator.facts.Pod;
 import dev.kelvin.operator.facts.Recorded;
 import dev.kelvin.operator.facts.Refusal;
 import dev.kelvin.operator.facts.Standby;
 import dev.kelvin.operator.facts.StatefulSet;
-import dev.kelvin.operator.facts.Task;
-import dev.kelvin.operator.facts.TaskRun;
 import dev.kelvin.operator.facts.Tasks;
 import dev.kelvin.operator.facts.Tls;
 import dev.kelvin.operator.facts.Wanted;
@@ -37,7 +37,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Observes the model, has it decided, acts and reports; each of it can be late, interrupted or
@@ -85,6 +84,8 @@ final class ModelOperator {
   /** Whether the step of this round has left a skip to record. */
   private boolean skipped;
 
+  private Optional<Instant> unavailableSince = Optional.empty();
+
   Decision last;
   Facts lastFacts;
 
@@ -107,6 +108,9 @@ final class ModelOperator {
     Agreement.check(decision.conditions());
     last = decision;
     lastFacts = facts;
+    if (!late) {
+      StatusChecks.isTrue(raft, decision);
+    }
     long version = seen.statusVersion;
     if (mishap == Mishap.CRASH_BEFORE_ACT) {
       return;
@@ -125,9 +129,17 @@ final class ModelOperator {
     }
   }
 
+  /** The number of members that the last round has worked towards. */
+  int size() {
+    return last == null
+        ? kube.wanted.replicas()
+        : last.operation().map(Operation::members).orElse(lastFacts.wanted().replicas());
+  }
+
   private void check(Step step) {
     if (!(step instanceof Step.ApplyChildren apply && conflicts(apply))) {
       Checks.harmless(raft, step);
+      ReplacementChecks.harmless(raft, step, size());
     }
   }
 
@@ -153,8 +165,13 @@ final class ModelOperator {
                 decision.operation(),
                 recorded.auth(),
                 recorded.position(),
-                recorded.skipped())
+                recorded.skipped(),
+                decision.summary().volumes().or(recorded::volumes))
             .following(leader.map(NodeStatus::history).orElse(History.NONE));
+    boolean unavailable =
+        decision.conditions().stream()
+            .anyMatch(c -> c.type() == Condition.Type.AVAILABLE && c.known() && !c.holds());
+    unavailableSince = unavailableSince.or(() -> Optional.of(now)).filter(_ -> unavailable);
     if (version == kube.statusVersion && !next.equals(kube.status)) {
       kube.writeStatus(next);
     }
@@ -196,7 +213,7 @@ final class ModelOperator {
                         p.deadFor == 0 && p.ready(),
                         p.deleting,
                         p.leaderLabel,
-                        "",
+                        p.machine == null ? ModelMachines.UNSCHEDULABLE : "",
                         new Answer.Unreachable(Instant.EPOCH)))
             .toList(),
         kube.claims.values().stream()
@@ -208,7 +225,7 @@ final class ModelOperator {
                         c.founding,
                         c.bytes,
                         c.isBound() ? c.bytes : 0,
-                        !c.maker.storageClass.equals(ModelKube.FIXED_CLASS),
+                        c.canGrow(),
                         c.deleting,
                         true,
                         false,
@@ -216,7 +233,8 @@ final class ModelOperator {
                         c.maker.storageClass,
                         c.maker == kube.set ? Claim.Origin.TEMPLATE : Claim.Origin.EARLIER_TEMPLATE,
                         c.created,
-                        c.oversized,
+                        !c.maker.storageClass.equals(ModelKube.STATIC_CLASS),
+                        c.spare,
                         c.abandonedBy,
                         c.uidMark))
             .toList(),
@@ -224,16 +242,7 @@ final class ModelOperator {
         kube.authority,
         kube.certificates,
         tasks(),
-        placement());
-  }
-
-  private Placement placement() {
-    var outages = new TreeMap<Integer, Placement.Outage>();
-    kube.pods.forEach(
-        (ordinal, pod) ->
-            pod.unreachableSince.ifPresent(
-                since -> outages.put(ordinal, new Placement.Outage(since, true))));
-    return new Placement(Placement.UNKNOWN.nodes(), Placement.UNKNOWN.zones(), outages);
+        kube.machines.placement(kube));
   }
 
   private Tasks tasks() {
@@ -243,9 +252,7 @@ final class ModelOperator {
             .map(p -> p.uid)
             .collect(Collectors.toSet());
     return new Tasks(
-        Stream.of(kube.backups.runs(kube.wanted.generation()), trial())
-            .flatMap(runs -> runs.entrySet().stream())
-            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)),
+        kube.backups.runs(kube.wanted.generation()),
         Map.of(),
         Optional.empty(),
         new Backups(
@@ -257,21 +264,6 @@ final class ModelOperator {
             withoutBackup,
             Backups.Leftover.HARMLESS,
             Duration.ZERO));
-  }
-
-  private Map<Task, TaskRun> trial() {
-    if (kube.trial.isEmpty()) {
-      return Map.of();
-    }
-    var tried = kube.trial.get();
-    boolean current =
-        tried.storageClass().equals(kube.wanted.storageClass())
-            && tried.volumeBytes() == kube.wanted.volumeBytes();
-    return Map.of(
-        Task.VOLUME,
-        tried.storageClass().equals(ModelKube.MISSING_CLASS)
-            ? new TaskRun(TaskRun.State.WAITING, current, "no volume")
-            : new TaskRun(TaskRun.State.SUCCEEDED, current, ""));
   }
 
   private Tls tls() {
@@ -368,6 +360,7 @@ final class ModelOperator {
         "",
         Instant.EPOCH,
         Instant.EPOCH,
+        unavailableSince,
         tls(seen, pods),
         kube.auth.facts(seen.status.auth(), led && !late),
         kube.id(),
@@ -394,7 +387,7 @@ final class ModelOperator {
 
   private Answer ask(Pod known, Instant now) {
     var pod = kube.pods.get(known.ordinal());
-    boolean there = pod != null && pod.uid.equals(known.uid()) && pod.running;
+    boolean there = pod != null && pod.uid.equals(known.uid()) && pod.running && pod.silentFor == 0;
     if (there && pod.opensItsData()) {
       unreachable.remove(known.uid());
       return word(pod, State.STARTING);
@@ -526,14 +519,7 @@ final class ModelOperator {
         case Step.AuthChange change -> kube.auth.act(change, interrupted);
         case Step.RecordAuth(var managed) -> {
           if (version == kube.statusVersion) {
-            kube.writeStatus(
-                new Recorded(
-                    kube.status.founding(),
-                    kube.status.recovery(),
-                    kube.status.operation(),
-                    managed,
-                    kube.status.position(),
-                    kube.status.skipped()));
+            kube.writeStatus(kube.status.withAuth(managed));
             return kube.statusVersion;
           }
         }
@@ -571,7 +557,8 @@ final class ModelOperator {
           }
         }
         case Step.DeleteClaim(var claim, _) -> find(claim).ifPresent(c -> c.deleting = true);
-        case Step.MarkOversized(var claim, _) -> find(claim).ifPresent(c -> c.oversized = true);
+        case Step.MarkSpare(var claim, boolean spare) ->
+            find(claim).ifPresent(c -> c.spare = spare);
         case Step.MarkAbandoned(var claim, long cluster) ->
             find(claim).ifPresent(c -> c.abandonedBy = cluster);
         case Step.MarkClaimUids(var claims) ->
@@ -583,23 +570,13 @@ final class ModelOperator {
           skipped = true;
         }
         case Step.RecordSkip _ -> skipped = true;
-        case Step.StartTask(var task) when task == Task.VOLUME ->
-            kube.trial = Optional.of(cache.wanted);
-        case Step.DeleteTask(var task) when task == Task.VOLUME -> kube.trial = Optional.empty();
         case Step.GrowVolume(var claim, long bytes) -> find(claim).ifPresent(c -> c.bytes = bytes);
         case Step.RenewStatefulSet _ -> kube.set = null;
         case Step.RecordRecovery(var recovery) -> {
           if (version != kube.statusVersion) {
             return version;
           }
-          kube.writeStatus(
-              new Recorded(
-                  kube.status.founding(),
-                  Optional.of(recovery),
-                  kube.status.operation(),
-                  kube.status.auth(),
-                  kube.status.position(),
-                  kube.status.skipped()));
+          kube.writeStatus(kube.status.with(recovery));
           if (!interrupted && kube.set != null) {
             kube.set.recovery = Optional.of(recovery);
           }
@@ -625,7 +602,7 @@ final class ModelOperator {
 
   private ModelPod node(int ordinal) throws ModelRaft.Refused {
     var pod = kube.pods.get(ordinal);
-    if (pod == null || !pod.running || pod.hiddenFor > 0) {
+    if (pod == null || !pod.running || pod.hiddenFor > 0 || pod.silentFor > 0) {
       throw new ModelRaft.Refused("not reached");
     }
     return pod;
@@ -697,14 +674,7 @@ final class ModelOperator {
     if (version != kube.statusVersion) {
       return version;
     }
-    kube.writeStatus(
-        new Recorded(
-            Optional.of(founding),
-            kube.status.recovery(),
-            kube.status.operation(),
-            kube.status.auth(),
-            kube.status.position(),
-            kube.status.skipped()));
+    kube.writeStatus(kube.status.with(founding));
     return kube.statusVersion;
   }
 

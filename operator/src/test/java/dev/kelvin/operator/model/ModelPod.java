@@ -3,7 +3,6 @@ package dev.kelvin.operator.model;
 import dev.kelvin.operator.facts.NodeStatus;
 import dev.kelvin.operator.facts.Tls.Mode;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -33,14 +32,19 @@ final class ModelPod {
   /** Steps for which the machine under it is dead. */
   int deadFor;
 
-  /** Present while Kubernetes knows that its machine, or that of its volume, is gone. */
-  Optional<Instant> unreachableSince = Optional.empty();
+  /** Null while it is not scheduled. */
+  ModelMachines.Machine machine;
 
-  /** It has no volume that it can mount. */
-  boolean unscheduled;
+  Instant created = Instant.EPOCH;
+
+  /** As {@link ModelKube.Claim#mayGo}, for data without a volume. */
+  boolean mayGo;
 
   /** Steps for which the operator, and nobody else, cannot reach it. */
   int hiddenFor;
+
+  /** Steps for which the operator is cut off from it, and gets no word at all. */
+  int silentFor;
 
   /** The process. */
   boolean running;

@@ -43,7 +43,9 @@ class ModelStoriesTest {
             List.of(),
             Standby.Wish.PRIMARY,
             "",
-            Optional.empty());
+            Optional.empty(),
+            false,
+            0);
     scenario.peace(150);
     assertEquals(SIZE, scenario.raft.truth().voters().size(), scenario.story());
     return scenario;

@@ -27,8 +27,6 @@ import java.util.stream.IntStream;
  */
 final class Scenario {
   private static final int[] SIZES = {1, 3, 5, 7};
-  private static final List<String> CLASSES =
-      List.of("", "fast", ModelKube.FIXED_CLASS, ModelKube.MISSING_CLASS);
   private static final int TROUBLE = 150;
   private static final int PEACE = 1500;
 
@@ -53,7 +51,7 @@ final class Scenario {
   private int recoveriesAsked;
   private int sinceSpec;
   private boolean hibernates;
-  private boolean moves;
+  private Optional<Surroundings> surroundings = Optional.empty();
 
   Scenario(long seed, BiFunction<Facts, Instant, Decision> decide) {
     // By a source of its own: the lives of old seeds stay what they were.
@@ -75,10 +73,10 @@ final class Scenario {
     return scenario;
   }
 
-  /** A longer life, in which the volumes change, and machines die for good. */
+  /** A longer life with all that leads to a replacement, or stands in its way. */
   static Scenario withMoves(long seed, BiFunction<Facts, Instant, Decision> decide) {
     var scenario = new Scenario(seed, decide);
-    scenario.moves = true;
+    scenario.surroundings = Optional.of(new Surroundings(scenario, scenario.random));
     return scenario;
   }
 
@@ -110,7 +108,9 @@ final class Scenario {
         List.of(),
         Standby.Wish.PRIMARY,
         "",
-        Optional.of(Duration.ofSeconds(40)));
+        Optional.of(Duration.ofSeconds(40)),
+        false,
+        0);
   }
 
   /** Digest of the children that show a snapshot to their pods. */
@@ -147,7 +147,9 @@ final class Scenario {
         List.of(),
         Standby.Wish.PRIMARY,
         storageClass,
-        w.replaceUnreachableAfter());
+        w.replaceUnreachableAfter(),
+        w.allowShrink(),
+        w.replacedMember());
   }
 
   /**
@@ -155,14 +157,13 @@ final class Scenario {
    */
   void run() {
     try {
+      boolean moves = surroundings.isPresent();
       for (int i = 0; i < (moves ? 4 * TROUBLE : TROUBLE); i++) {
         // A move takes many rounds without trouble.
         if (!moves || i % 5 == 0) {
           trouble();
         }
-        if (moves) {
-          changeVolumesOrMachines();
-        }
+        surroundings.ifPresent(Surroundings::disturb);
         if (seed < 0) {
           changeTls();
         }
@@ -179,6 +180,7 @@ final class Scenario {
         sleepAndWake();
       }
       for (int i = 0; i < PEACE && !reached(); i++) {
+        surroundings.ifPresent(Surroundings::followAdvice);
         round(false, Mishap.NONE);
       }
       judge();
@@ -200,9 +202,10 @@ final class Scenario {
     return kube.pods.values().stream()
         .map(
             p ->
-                "pod %d: %s%s%s member %d of %d, %d entries, %d committed, leader %d, knows %s"
+                "pod %d on %s: %s%s%s member %d of %d, %d entries, %d committed, leader %d, knows %s"
                     .formatted(
                         p.ordinal,
+                        p.machine,
                         p.running ? "running" : "down",
                         p.joining ? " joining" : "",
                         p.disk.removed ? " removed" : "",
@@ -240,6 +243,7 @@ final class Scenario {
     kube.now = now;
     kube.tick();
     raft.tick();
+    surroundings.ifPresent(Surroundings::tick);
     operator.reconcile(now, stale, mishap);
     if (!(operator.last.step() instanceof Step.Wait)) {
       tell(
@@ -298,6 +302,7 @@ final class Scenario {
         tell("! status wiped");
         kube.writeStatus(Recorded.NOTHING);
         kube.auth.forget();
+        surroundings.ifPresent(p -> p.manifest.wipeStatus());
       }
       case 7 -> {
         int replicas = SIZES[random.nextInt(SIZES.length)];
@@ -320,6 +325,7 @@ final class Scenario {
       default -> {
         if (!kube.wanted.ephemeral()) {
           tell("! volumes grow");
+          surroundings.ifPresent(p -> p.manifest.setSize(kube.wanted.volumeBytes() + 1));
           spec(
               change(
                   kube.wanted,
@@ -350,63 +356,6 @@ final class Scenario {
       }
       default -> {}
     }
-  }
-
-  private void changeVolumesOrMachines() {
-    var w = kube.wanted;
-    var pod = kube.pods.get(random.nextInt(w.replicas() + 1));
-    switch (random.nextInt(120)) {
-      case 0, 1 -> volumes(CLASSES.get(random.nextInt(CLASSES.size())), w.volumeBytes());
-      case 2 -> volumes(w.storageClass(), Math.max(1, w.volumeBytes() - 1));
-      case 3, 4 -> {
-        if (pod != null && pod.running && spare(pod.ordinal)) {
-          tell("! machine of pod %d gone", pod.ordinal);
-          kube.strand(pod);
-        }
-      }
-      case 5, 6 -> {
-        if (pod != null && pod.unreachableSince.isPresent()) {
-          tell("! machine of pod %d back", pod.ordinal);
-          kube.revive(pod);
-        }
-      }
-      case 7, 8, 9 -> {
-        if (pod != null && pod.unreachableSince.isPresent() && !w.ephemeral()) {
-          tell("! Node object of pod %d deleted", pod.ordinal);
-          kube.pods.remove(pod.ordinal);
-        }
-      }
-      default -> {}
-    }
-  }
-
-  private void volumes(String storageClass, long bytes) {
-    var w = kube.wanted;
-    if (!w.ephemeral()) {
-      tell("! volumes of class \"%s\" and %d bytes", storageClass, bytes);
-      spec(change(w, w.replicas(), w.children(), bytes, false, w.hibernate(), storageClass));
-    }
-  }
-
-  /** The operator replaces one member of a healthy cluster. Any other needs its machine back. */
-  private void reviveWhatIsNeeded() {
-    var gone = kube.pods.values().stream().filter(p -> p.unreachableSince.isPresent()).toList();
-    var truth = raft.truth();
-    boolean replaceable =
-        gone.size() == 1
-            && truth != null
-            && truth.voters().size() >= 3
-            && truth.voters().stream()
-                .allMatch(
-                    v ->
-                        v.ordinal() == gone.getFirst().ordinal
-                            || hasAll(diskOf(v.ordinal()), v.id()));
-    if (!replaceable) {
-      gone.forEach(kube::revive);
-    }
-    kube.claims
-        .values()
-        .forEach(c -> c.stranded &= replaceable && c.ordinal == gone.getFirst().ordinal);
   }
 
   private void changeHibernation() {
@@ -477,13 +426,15 @@ final class Scenario {
             List.of(),
             Standby.Wish.PRIMARY,
             w.storageClass(),
-            w.replaceUnreachableAfter()));
+            w.replaceUnreachableAfter(),
+            w.allowShrink(),
+            w.replacedMember()));
   }
 
   /**
    * Whether what is kept at this ordinal can be lost, and everything acknowledged still be there.
    */
-  private boolean spare(int ordinal) {
+  boolean spare(int ordinal) {
     var truth = raft.truth();
     if (truth == null) {
       return !kube.status.founding().isPresent() || random.nextInt(10) == 0;
@@ -516,13 +467,10 @@ final class Scenario {
 
   private void calm() {
     kube.pods.values().forEach(p -> p.hiddenFor = 0);
-    reviveWhatIsNeeded();
+    kube.pods.values().forEach(p -> p.silentFor = 0);
     kube.pods.values().stream()
-        .filter(p -> p.unreachableSince.isEmpty())
+        .filter(p -> p.machine == null || p.machine.unreachableSince.isEmpty())
         .forEach(p -> p.deadFor = 0);
-    if (kube.wanted.storageClass().equals(ModelKube.MISSING_CLASS)) {
-      volumes(CLASSES.get(random.nextInt(CLASSES.size() - 1)), kube.wanted.volumeBytes());
-    }
     var template =
         kube.wanted.children().startsWith("template")
             ? kube.wanted.children()
@@ -539,7 +487,8 @@ final class Scenario {
     return operator.lastFacts.wanted().equals(kube.wanted)
         && operator.lastFacts.tls().wanted() == kube.tls
         && waitsFor("AsSpecified")
-        && operator.last.operation().isEmpty();
+        && operator.last.operation().isEmpty()
+        && (surroundings.isEmpty() || sinceSpec > 2);
   }
 
   /** After peace: the spec is reached, or the reason why not is true. */
@@ -604,17 +553,19 @@ final class Scenario {
         kube.wanted.ephemeral() || kube.set.volumeBytes == kube.wanted.volumeBytes(),
         "says that it is done with small volumes");
     var named = kube.wanted.storageClass();
+    boolean kept = operator.last.conditions().toString().contains("no edit has asked");
     Checks.check(
         kube.set.storageClass.equals(named)
             && kube.claims.headMap(n).values().stream()
                 .allMatch(
                     c ->
-                        (named.isEmpty() || c.maker.storageClass.equals(named))
-                            && (c.oversized
-                                ? c.bytes == kube.wanted.volumeBytes()
-                                : c.bytes >= kube.wanted.volumeBytes())),
+                        (kept && surroundings.filter(p -> p.manifest.hasLostEdits()).isPresent())
+                            || ((named.isEmpty() || c.maker.storageClass.equals(named))
+                                && c.bytes >= kube.wanted.volumeBytes())),
         "says that it is done with other volumes than the spec's");
-    Checks.check(kube.trial.isEmpty(), "says that it is done with the Job of a move left");
+    Checks.check(
+        kube.claims.values().stream().noneMatch(c -> c.spare && !c.deleting),
+        "says that it is done with the claim of a spare left");
     Checks.check(
         !kube.wanted.deleteClaims()
             || kube.claims.values().stream()

@@ -136,7 +136,9 @@ class AuthObserverTest {
             TaskReading.NONE,
             Placement.UNKNOWN);
     var facts = seen.facts(CHILDREN, List.of(), List.of(), "", NOON, 1);
-    var nothing = new Summary(Optional.empty(), Optional.empty(), List.of(), 0, Optional.empty());
+    var nothing =
+        new Summary(
+            Optional.empty(), Optional.empty(), List.of(), 0, Optional.empty(), Optional.empty());
     new Actor(new Objects(api.client(), CHILDREN), admin, null)
         .act(seen, facts, new Decision(step, 0, Optional.empty(), List.of(), nothing), NOON);
     memory.done(step);

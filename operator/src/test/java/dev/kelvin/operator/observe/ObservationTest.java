@@ -308,14 +308,15 @@ class ObservationTest {
   }
 
   @Test
-  void aClaimIsOversizedOnlyWithTheRequestThatItWasMarkedFor() {
+  void aClaimTellsItsMarksAndWhetherItsVolumeWasProvisioned() {
+    var size = "resources: {requests: {storage: 1Gi}}";
     var marks =
-        "annotations: {kelvin.dev/oversized: '1073741824', kelvin.dev/abandoned: f000000000000007}";
-    var marked = claim("2026-01-01T00:00:04", marks, "resources: {requests: {storage: 1Gi}}");
-    assertTrue(marked.oversized());
+        "annotations: {kelvin.dev/spare: 'true', kelvin.dev/abandoned: f000000000000007, volume.kubernetes.io/storage-provisioner: csi}";
+    var marked = claim("2026-01-01T00:00:04", marks, size);
+    assertTrue(marked.spare() && marked.provisioned());
     assertEquals(0xf000000000000007L, marked.abandonedBy());
-    assertFalse(
-        claim("2026-01-01T00:00:04", marks, "resources: {requests: {storage: 2Gi}}").oversized());
+    var plain = claim("2026-01-01T00:00:04", "", size);
+    assertFalse(plain.spare() || plain.provisioned());
   }
 
   @Test

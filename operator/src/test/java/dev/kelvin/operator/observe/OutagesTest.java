@@ -1,8 +1,11 @@
 package dev.kelvin.operator.observe;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kelvin.operator.FakeApiServer;
+import dev.kelvin.operator.facts.Placement;
 import dev.kelvin.operator.facts.Placement.Outage;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -11,6 +14,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -62,6 +66,10 @@ class OutagesTest {
   }
 
   private Map<Integer, Outage> outages(String third, String rules, Instant now) {
+    return look(third, rules, now).outages();
+  }
+
+  private Placement look(String third, String rules, Instant now) {
     var hosts = List.of("a", "b", third);
     var pods =
         IntStream.range(0, 3)
@@ -75,31 +83,38 @@ class OutagesTest {
         Serialization.unmarshal(
             "---\n{kind: PersistentVolumeClaim, apiVersion: v1, metadata: {name: data-demo-2}, spec: {volumeName: pv}}",
             PersistentVolumeClaim.class);
-    return observer.look("demo", pods, List.of(claim), now).outages();
-  }
-
-  private void assertAvoidable(boolean avoidable, String rules) {
-    assertEquals(Map.of(2, new Outage(FAILED, avoidable)), outages("c", rules, NOW), rules);
+    return observer.look("demo", pods, List.of(claim), now);
   }
 
   @Test
-  void aPodCanGoOnlyWhereItsRulesAllow() {
+  void theTimeInMaintenanceDoesNotCount() {
+    var cordoned = node("c", "Unknown").replace("spec: {", "spec: {unschedulable: true, ");
+    nodes(node("a", "True"), node("b", "True"), cordoned);
+    assertEquals(Map.of(2, new Outage(FAILED, true)), outages("c", "", NOW));
+    volumeOn("c");
+    assertEquals(Map.of(2, new Outage(FAILED, true)), outages("null", "", NOW));
+    nodes(node("a", "True"), node("b", "True"), node("c", "Unknown"));
+    var uncordoned = NOW.plusSeconds(30);
+    assertEquals(Map.of(2, new Outage(uncordoned, false)), outages("c", "", uncordoned));
+    assertEquals(Map.of(2, new Outage(uncordoned, false)), outages("c", "", NOW.plusSeconds(60)));
+  }
+
+  @Test
+  void anUnscheduledPodNeedsTheOnlyKubernetesNodeOfItsVolume() {
+    volumeOn("c");
+    assertEquals("c", look("null", "", NOW).nodes().ofPods().get(2));
+    assertEquals(Set.of("c"), look("null", "", NOW).closedNodes());
+    volumeOn("b, c");
+    assertEquals(Set.of(0, 1), look("null", "", NOW).nodes().ofPods().keySet());
+  }
+
+  @Test
+  void podsAreExclusiveIfTheyMustAvoidEachOther() {
     var apart =
         "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{%s}]}}";
-    var spread = "topologySpreadConstraints: [{maxSkew: 1, whenUnsatisfiable: %s, " + OWN + "}]";
-    assertAvoidable(true, "");
-    assertAvoidable(false, "nodeSelector: {host: c}");
-    assertAvoidable(false, apart.formatted(OWN));
-    assertAvoidable(true, apart.formatted(OWN.replace("demo", "other")));
-    assertAvoidable(true, spread.formatted("ScheduleAnyway"));
-    assertAvoidable(false, spread.formatted("DoNotSchedule"));
-    assertAvoidable(true, spread.formatted("DoNotSchedule, nodeTaintsPolicy: Honor"));
-    assertAvoidable(
-        false, spread.formatted("DoNotSchedule, nodeTaintsPolicy: Honor, minDomains: 3"));
-    nodes(node("a", "True"), node("b", "True"), node("c", "Unknown"), node("d", "True"));
-    assertEquals(
-        Map.of(2, new Outage(FAILED, true)),
-        outages("c", apart.formatted(OWN), NOW.plusSeconds(30)));
+    assertFalse(look("c", "", NOW).exclusive());
+    assertTrue(look("c", apart.formatted(OWN), NOW).exclusive());
+    assertFalse(look("c", apart.formatted(OWN.replace("demo", "other")), NOW).exclusive());
   }
 
   @Test
@@ -112,9 +127,9 @@ class OutagesTest {
   @Test
   void anUnscheduledPodHasTheOutageOfItsVolume() {
     volumeOn("c");
-    assertEquals(Map.of(2, new Outage(FAILED, true)), outages("null", "", NOW));
+    assertEquals(Map.of(2, new Outage(FAILED, false)), outages("null", "", NOW));
     volumeOn("deleted");
-    assertEquals(Map.of(2, new Outage(CREATED, true)), outages("null", "", NOW));
+    assertEquals(Map.of(2, new Outage(CREATED, false)), outages("null", "", NOW));
     volumeOn("b, c");
     assertEquals(Map.of(), outages("null", "", NOW));
   }
@@ -130,7 +145,7 @@ class OutagesTest {
 
   @Test
   void aListThatCannotBeRenewedTellsNoOutage() {
-    assertAvoidable(true, "");
+    assertEquals(Map.of(2, new Outage(FAILED, false)), outages("c", "", NOW));
     api.refuse("GET " + NODES, 403);
     assertEquals(Map.of(), outages("c", "", NOW.plusSeconds(60)));
   }

@@ -104,6 +104,8 @@ class PlacementObserverTest {
           new Placement(
               new Domains(Map.of(0, "a", 1, "cordoned"), Set.of()),
               Placement.UNKNOWN.zones(),
+              Set.of(),
+              false,
               Map.of()),
           look(api, ""));
     }

@@ -44,6 +44,7 @@ class StatusReportTest {
                   Kind.SCALE_UP, "5 members", 5, "members 0, 1", NOON, NOON.plusSeconds(600))),
           Optional.of(new Auth.Managed(Set.of(), Set.of("root", "app"))),
           "",
+          Optional.empty(),
           Optional.empty());
 
   private static final Tls TLS =
@@ -59,54 +60,59 @@ class StatusReportTest {
           true,
           false);
 
-  private static KvClusterStatus report(boolean available, KvClusterStatus before, Instant now) {
-    var facts =
-        new Facts(
-            new Wanted(
-                "demo",
-                4,
+  private static Facts facts() {
+    return new Facts(
+        new Wanted(
+            "demo",
+            4,
+            5,
+            "",
+            false,
+            false,
+            1,
+            false,
+            true,
+            Optional.empty(),
+            Optional.empty(),
+            false,
+            List.of(),
+            Standby.Wish.PRIMARY,
+            "",
+            Optional.empty(),
+            false,
+            0),
+        RECORDED,
+        Optional.of(
+            new StatefulSet(
                 5,
+                "r",
+                true,
                 "",
-                false,
-                false,
+                Optional.empty(),
+                Optional.empty(),
                 1,
                 false,
                 true,
                 Optional.empty(),
-                Optional.empty(),
-                false,
-                List.of(),
-                Standby.Wish.PRIMARY,
                 "",
-                Optional.empty()),
-            RECORDED,
-            Optional.of(
-                new StatefulSet(
-                    5,
-                    "r",
-                    true,
-                    "",
-                    Optional.empty(),
-                    Optional.empty(),
-                    1,
-                    false,
-                    true,
-                    Optional.empty(),
-                    "",
-                    0,
-                    "")),
-            List.of(),
-            List.of(),
-            List.of(),
-            List.of(),
-            "",
-            NOON,
-            NOON,
-            TLS,
-            Auth.NONE,
-            1,
-            Tasks.NONE,
-            Placement.UNKNOWN);
+                0,
+                "")),
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of(),
+        "",
+        NOON,
+        NOON,
+        Optional.empty(),
+        TLS,
+        Auth.NONE,
+        1,
+        Tasks.NONE,
+        Placement.UNKNOWN);
+  }
+
+  private static KvClusterStatus report(boolean available, KvClusterStatus before, Instant now) {
     var decision =
         new Decision(
             new Step.Wait("x", "y"),
@@ -134,8 +140,10 @@ class StatusReportTest {
                         Optional.empty(),
                         Optional.empty())),
                 1,
-                Optional.of("1.0")));
-    return StatusReport.status(facts, RECORDED, decision, before, Map.of("b", "2", "a", "1"), now);
+                Optional.of("1.0"),
+                Optional.empty()));
+    return StatusReport.status(
+        facts(), RECORDED, decision, before, Map.of("b", "2", "a", "1"), now);
   }
 
   @Test
@@ -160,6 +168,31 @@ class StatusReportTest {
     assertEquals("demo-2", status.recovery().survivor());
     assertEquals(List.of("app", "root"), status.auth().users());
     assertEquals("2026-01-01T12:01:00Z", status.certificatesExpireAt());
+  }
+
+  @Test
+  void theLastKnownMembersStayWhileNoneAnswers() {
+    var unknown =
+        new Decision(
+            new Step.Wait("x", "y"),
+            3,
+            Optional.empty(),
+            List.of(new Condition(Type.AVAILABLE, false, false, "Why", "because")),
+            new Summary(
+                RECORDED.founding(),
+                Optional.empty(),
+                List.of(),
+                0,
+                Optional.empty(),
+                Optional.empty()));
+    var status =
+        StatusReport.status(facts(), RECORDED, unknown, report(true, null, NOON), Map.of(), NOON);
+    assertEquals("Unknown", status.conditions().getFirst().getStatus());
+    assertEquals("1.0", status.version());
+    assertEquals(
+        new KvClusterStatus.MemberStatus(
+            "demo-1", "00000000000000ff", Role.Leader, false, null, "1.0", null),
+        status.members().getFirst());
   }
 
   @Test

@@ -39,7 +39,9 @@ class StoryTest {
         List.of(),
         Standby.Wish.PRIMARY,
         "",
-        Optional.empty());
+        Optional.empty(),
+        false,
+        0);
   }
 
   private static String tell(Step step) {
@@ -95,9 +97,9 @@ class StoryTest {
         "PodRenewed: deletes demo-1: its template has changed",
         tell(new Step.DeletePod(1, "u", "5", "its template has changed")));
     assertTrue(tell(new Step.DeleteClaim(new ClaimId(4, "c"), "why")).contains("demo-4"));
-    assertTrue(tell(new Step.GrowVolume(new ClaimId(4, "c"), 7)).contains("7 bytes"));
+    assertTrue(tell(new Step.GrowVolume(new ClaimId(4, "c"), 7L << 30)).endsWith(" 7Gi"));
     assertTrue(tell(new Step.SetAside(3, 12)).contains("demo-3"));
-    assertTrue(tell(new Step.RenewStatefulSet()).contains("leaves its pods"));
+    assertTrue(tell(new Step.RenewStatefulSet()).contains("keeps its pods"));
     assertEquals("", tell(new Step.LabelLeader(1)));
   }
 
@@ -131,7 +133,7 @@ class StoryTest {
     var unreported =
         new KvClusterStatus(
             1L, null, 3, 3, "", null, null, null, null, null, null, null, null, null, null, null,
-            null, null, null, null, null, null, null, null, null);
+            null, null, null, null, null, null, null, null, null, null);
     assertTrue(Story.of(unreported, alarm).isPresent());
     var ill = new Condition(Type.DEGRADED, true, "MembersUnhealthy", "not healthy: demo-0");
     assertEquals(Optional.empty(), Story.of(null, ill));
@@ -141,7 +143,7 @@ class StoryTest {
     var all = List.of(new ConditionBuilder().withType("Degraded").withReason(reason).build());
     return new KvClusterStatus(
         1L, all, 3, 3, "", null, null, null, null, null, null, null, null, null, null, null, null,
-        null, null, null, null, null, null, null, null);
+        null, null, null, null, null, null, null, null, null);
   }
 
   @Test
