@@ -1,5 +1,6 @@
 package dev.kelvin.e2e;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -99,6 +100,13 @@ class ChartsTest {
     assertTrue(
         images.stream().allMatch(line -> line.endsWith("kelvin/node:" + version)),
         "run: scripts/version " + version);
+  }
+
+  @Test
+  void theAlertsFireInTheRightSituations() {
+    var shell = new Shell(Path.of("/dev/null"));
+    assumeTrue(shell.attempt("command -v promtool").exit() == 0, "needs promtool");
+    shell.run("promtool test rules e2e/src/test/resources/alerts-test.yaml");
   }
 
   @Test

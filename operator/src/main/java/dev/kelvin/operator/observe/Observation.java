@@ -231,7 +231,7 @@ public record Observation(
         effective.hibernate(),
         Stream.concat(
                 Slips.of(cluster, auth).stream(),
-                Stream.of(editedImage(), keptSize(effective)).flatMap(Optional::stream))
+                Stream.of(editedImage(), keptSize(effective), TlsFacts.withoutSpare(this)).flatMap(Optional::stream))
             .toList(),
         new Standby.Wish(effective.standby(), effective.failover()),
         effective.storageClass(),

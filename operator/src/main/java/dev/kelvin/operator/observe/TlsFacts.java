@@ -1,5 +1,6 @@
 package dev.kelvin.operator.observe;
 
+import dev.kelvin.operator.facts.Slip;
 import dev.kelvin.operator.certificates.Authorities;
 import dev.kelvin.operator.certificates.CertificateFiles;
 import dev.kelvin.operator.children.Children;
@@ -76,19 +77,36 @@ final class TlsFacts {
    */
   private static Optional<String> refused(Observation seen) {
     var effective = Effective.of(seen.cluster());
-    var names = Children.names(seen.cluster());
     if (effective.issuer().isPresent() && !seen.secrets().certManager()) {
       return Optional.of("cert-manager is not installed, but spec.tls.issuerRef needs it");
     }
     if (seen.secrets().source() == null) {
       return effective.certificate().map("there is no Secret "::concat);
     }
+    return unfit(seen, effective.replicas());
+  }
+
+  /** A certificate that names each pod can lack the one that a replacement adds. */
+  public static Optional<Slip> withoutSpare(Observation seen) {
+    var effective = Effective.of(seen.cluster());
+    var names = Children.names(seen.cluster());
+    return effective
+        .certificate()
+        .filter(_ -> refused(seen).isEmpty() && unfit(seen, effective.replicas() + 1).isPresent())
+        .map(
+            secret ->
+                new Slip(
+                    "SpareNotCertified",
+                    "no member can get a new volume or leave a failed Kubernetes node, because the certificate in the Secret %s is not for the spare pod: add the name %s"
+                        .formatted(secret, names.host(names.pod(effective.replicas())))));
+  }
+
+  /** Why the provided certificate cannot serve so many pods. */
+  private static Optional<String> unfit(Observation seen, int pods) {
+    var names = Children.names(seen.cluster());
     try {
       CertificateFiles.of(seen.secrets().source())
-          .check(
-              IntStream.range(0, effective.replicas())
-                  .mapToObj(ordinal -> names.host(names.pod(ordinal)))
-                  .toList());
+          .check(IntStream.range(0, pods).mapToObj(names::pod).map(names::host).toList());
       return Optional.empty();
     } catch (IOException e) {
       return Optional.of(e.getMessage());

@@ -1,5 +1,6 @@
 package dev.kelvin.operator.act;
 
+import dev.kelvin.operator.observe.TlsFacts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -156,6 +157,16 @@ class IssuanceTest {
     source = null;
     assertEquals("there is no Secret mine", facts().trouble());
     assertEquals(Optional.empty(), facts().source());
+  }
+
+  @Test
+  void aCertificateThatLacksTheSpareIsARisk() {
+    cluster = cluster("{secretName: mine}");
+    source = given("*.demo-peers.shop.svc");
+    assertEquals(Optional.empty(), TlsFacts.withoutSpare(seen()));
+    source = given("demo-0.demo-peers.shop.svc", "demo-1.demo-peers.shop.svc", "demo-2.demo-peers.shop.svc");
+    var said = TlsFacts.withoutSpare(seen()).orElseThrow().message();
+    assertTrue(said.endsWith("add the name demo-3.demo-peers.shop.svc"), said);
   }
 
   /** What people do last when they change to another CA. */
