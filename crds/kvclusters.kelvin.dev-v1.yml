@@ -2885,8 +2885,8 @@ spec:
         - fieldPath: .spec.storage.size
           message: storage.size cannot shrink below 128Mi, which a member needs
           rule: has(self.spec.storage.ephemeral) || !has(self.spec.storage.size) ||
-            !isQuantity(self.spec.storage.size.replace('B', '')) || quantity(self.spec.storage.size.replace('B',
-            '')).compareTo(quantity(oldSelf.spec.storage.?size.orValue('128Mi').replace('B',
+            !isQuantity(self.spec.storage.size.replace('B', '')) || has(oldSelf.spec.storage.size)
+            && quantity(self.spec.storage.size.replace('B', '')).compareTo(quantity(oldSelf.spec.storage.size.replace('B',
             ''))) >= 0 || quantity(self.spec.storage.size.replace('B', '')).compareTo(quantity('128Mi'))
             >= 0
         - fieldPath: .spec.bootstrap.fromEtcd.cutover

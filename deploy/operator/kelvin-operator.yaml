@@ -94,7 +94,7 @@ rules:
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
   verbs: [get, list, watch, create, patch, delete]
-# They migrate and back up clusters, and try out new volumes.
+# They migrate and back up clusters.
 - apiGroups: [apps]
   resources: [deployments]
   verbs: [get, list, create, patch, delete]

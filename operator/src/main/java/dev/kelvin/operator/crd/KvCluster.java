@@ -90,7 +90,7 @@ import java.util.stream.Collectors;
         "the name of a KvCluster begins with a letter and has at most 52 small letters, digits and dashes: its pods and services are named after it")
 @ValidationRule(
     value =
-        "has(self.spec.storage.ephemeral) || !has(self.spec.storage.size) || !isQuantity(self.spec.storage.size.replace('B', '')) || quantity(self.spec.storage.size.replace('B', '')).compareTo(quantity(oldSelf.spec.storage.?size.orValue('128Mi').replace('B', ''))) >= 0 || quantity(self.spec.storage.size.replace('B', '')).compareTo(quantity('128Mi')) >= 0",
+        "has(self.spec.storage.ephemeral) || !has(self.spec.storage.size) || !isQuantity(self.spec.storage.size.replace('B', '')) || has(oldSelf.spec.storage.size) && quantity(self.spec.storage.size.replace('B', '')).compareTo(quantity(oldSelf.spec.storage.size.replace('B', ''))) >= 0 || quantity(self.spec.storage.size.replace('B', '')).compareTo(quantity('128Mi')) >= 0",
     message = "storage.size cannot shrink below 128Mi, which a member needs",
     fieldPath = ".spec.storage.size")
 @ValidationRule(

@@ -231,7 +231,8 @@ public record Observation(
         effective.hibernate(),
         Stream.concat(
                 Slips.of(cluster, auth).stream(),
-                Stream.of(editedImage(), keptSize(effective), TlsFacts.withoutSpare(this)).flatMap(Optional::stream))
+                Stream.of(editedImage(), keptSize(effective), TlsFacts.withoutSpare(this))
+                    .flatMap(Optional::stream))
             .toList(),
         new Standby.Wish(effective.standby(), effective.failover()),
         effective.storageClass(),

@@ -1,6 +1,5 @@
 package dev.kelvin.operator.observe;
 
-import dev.kelvin.operator.facts.Slip;
 import dev.kelvin.operator.certificates.Authorities;
 import dev.kelvin.operator.certificates.CertificateFiles;
 import dev.kelvin.operator.children.Children;
@@ -10,6 +9,7 @@ import dev.kelvin.operator.children.PodTls;
 import dev.kelvin.operator.crd.IssuerReference;
 import dev.kelvin.operator.crd.KvCluster;
 import dev.kelvin.operator.facts.NodeStatus;
+import dev.kelvin.operator.facts.Slip;
 import dev.kelvin.operator.facts.Tls;
 import dev.kelvin.operator.facts.Tls.Certificates;
 import dev.kelvin.operator.facts.Tls.Mode;
@@ -87,7 +87,7 @@ final class TlsFacts {
   }
 
   /** A certificate that names each pod can lack the one that a replacement adds. */
-  public static Optional<Slip> withoutSpare(Observation seen) {
+  static Optional<Slip> withoutSpare(Observation seen) {
     var effective = Effective.of(seen.cluster());
     var names = Children.names(seen.cluster());
     return effective

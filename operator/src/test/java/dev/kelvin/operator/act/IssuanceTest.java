@@ -1,7 +1,7 @@
 package dev.kelvin.operator.act;
 
-import dev.kelvin.operator.observe.TlsFacts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +10,7 @@ import dev.kelvin.operator.certificates.OwnAuthority;
 import dev.kelvin.operator.children.Children;
 import dev.kelvin.operator.children.Names;
 import dev.kelvin.operator.crd.KvCluster;
+import dev.kelvin.operator.facts.Facts;
 import dev.kelvin.operator.facts.Placement;
 import dev.kelvin.operator.facts.Tls;
 import dev.kelvin.operator.observe.AuthReading;
@@ -78,7 +79,11 @@ class IssuanceTest {
   }
 
   private Tls facts() {
-    return seen().facts(CHILDREN, List.of(), List.of(), "", NOON, 1).tls();
+    return allFacts().tls();
+  }
+
+  private Facts allFacts() {
+    return seen().facts(CHILDREN, List.of(), List.of(), "", NOON, 1);
   }
 
   private Set<String> trusted() {
@@ -163,9 +168,13 @@ class IssuanceTest {
   void aCertificateThatLacksTheSpareIsARisk() {
     cluster = cluster("{secretName: mine}");
     source = given("*.demo-peers.shop.svc");
-    assertEquals(Optional.empty(), TlsFacts.withoutSpare(seen()));
-    source = given("demo-0.demo-peers.shop.svc", "demo-1.demo-peers.shop.svc", "demo-2.demo-peers.shop.svc");
-    var said = TlsFacts.withoutSpare(seen()).orElseThrow().message();
+    assertFalse(allFacts().wanted().slips().toString().contains("SpareNotCertified"));
+    source =
+        given(
+            "demo-0.demo-peers.shop.svc",
+            "demo-1.demo-peers.shop.svc",
+            "demo-2.demo-peers.shop.svc");
+    var said = allFacts().wanted().slips().getLast().message();
     assertTrue(said.endsWith("add the name demo-3.demo-peers.shop.svc"), said);
   }
 
