@@ -461,7 +461,7 @@ class BrokenDecisionsTest {
                 p.closedNodes(),
                 p.exclusive(),
                 Maps.transformValues(p.outages(), o -> new Placement.Outage(o.since(), false))),
-        "is wanted and has its data");
+        "its data");
   }
 
   @Test
