@@ -97,7 +97,11 @@ final class Claims implements Concern {
     if (replacement.cause() == Replacement.Cause.MISFIT && !view.hasWantedTemplate()) {
       return new Step.Wait("TemplateUnseen", "the StatefulSet does not have spec.storage yet");
     }
+    // A pod that answers can join again with its volume. Any other is needed only as the last copy.
+    boolean hasCopy =
+        view.voters().stream().anyMatch(v -> view.healthy(v) && !view.losesVolume(v.ordinal()));
     return doomedMember(view)
+        .filter(_ -> node.isPresent() || !hasCopy)
         .<Step>map(
             doomed ->
                 new Step.Wait(

@@ -138,15 +138,11 @@ final class Operations {
               ? Optional.of("a cluster")
               : Optional.empty();
       case REPLACE ->
-          known
-              .filter(_ -> isReplacing(view))
-              .map(Operation::target)
-              .or(
-                  () ->
-                      replacements(view)
-                          .filter(r -> r.cause() != Replacement.Cause.MISFIT)
-                          .map(r -> view.pod(r.ordinal()))
-                          .findFirst());
+          replacements(view)
+              .filter(r -> r.cause() != Replacement.Cause.MISFIT)
+              .map(r -> view.pod(r.ordinal()))
+              .findFirst()
+              .or(() -> known.filter(_ -> isReplacing(view)).map(Operation::target));
       case SCALE_UP ->
           inPlace(view, members) < members
                   && (known.isPresent() || !view.members().isEmpty())

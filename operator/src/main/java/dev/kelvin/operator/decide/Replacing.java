@@ -170,8 +170,9 @@ final class Replacing {
   /** A spare that joins is the successor, and one that leaves frees the place for it. */
   private static boolean isSpareInTheWay(View view) {
     boolean leaves = view.facts().statefulSet().filter(s -> s.replicas() > view.size()).isEmpty();
+    boolean joins = view.goal() > view.size() && Spread.conflict(view, view.size()).isEmpty();
     return !isVoter(view, view.size())
-        && (leaves || view.goal() > view.size())
+        && (leaves || joins)
         && view.facts()
             .pod(view.size())
             .filter(pod -> pod.started() && Outages.of(view, pod).isEmpty())
