@@ -35,12 +35,14 @@ final class ReplaceCommand {
   private static final Duration DELETION_SLACK = Duration.ofSeconds(30);
 
   private final String pod;
+  private final int ordinal;
   private final Session session;
   private final Wait wait;
   private Cluster cluster;
 
-  private ReplaceCommand(String pod, Cluster cluster, Session session, Wait wait) {
+  private ReplaceCommand(String pod, int ordinal, Cluster cluster, Session session, Wait wait) {
     this.pod = pod;
+    this.ordinal = ordinal;
     this.cluster = cluster;
     this.session = session;
     this.wait = wait;
@@ -57,11 +59,11 @@ final class ReplaceCommand {
           "needs the pod of a member, such as demo-0, got \"%s\"".formatted(pod));
     }
     var cluster = Cluster.named(name.group(1), kubectl);
-    var command = new ReplaceCommand(pod, cluster, session, new Wait(given, session));
+    var command =
+        new ReplaceCommand(
+            pod, Integer.parseInt(name.group(2)), cluster, session, new Wait(given, session));
     var result =
-        given.flag(CANCEL.name())
-            ? command.cancel()
-            : command.replace(Integer.parseInt(name.group(2)), given.flag(FORCE.name()));
+        given.flag(CANCEL.name()) ? command.cancel() : command.replace(given.flag(FORCE.name()));
     session.println(session.json() ? command.cluster.resource().toString() : result);
     return Exit.OK;
   }
@@ -79,7 +81,7 @@ final class ReplaceCommand {
         : "the request is withdrawn, but its member is removed already, and gets a successor";
   }
 
-  private String replace(int ordinal, boolean force) {
+  private String replace(boolean force) {
     cluster.requireUnpaused();
     cluster.requireAwake();
     if (cluster.isStale()) {
@@ -174,6 +176,14 @@ final class ReplaceCommand {
                 .formatted(name.isEmpty() ? other.text("id") : name));
       }
     }
+    var storageClass = resource.text("spec.storage.storageClassName");
+    if (!storageClass.isEmpty()
+        && !storageClass.equals(resource.text("status.kept.storageClassName"))
+        && cluster.kubectl().find("storageclass", storageClass).isEmpty()) {
+      throw refusal(
+          "there is no storage class %s for the new volume: correct spec.storage.storageClassName"
+              .formatted(storageClass));
+    }
     var risks = resource.condition("AtRisk").text("message");
     if (risks.contains(pod + " keeps writes that the cluster lacks")) {
       throw refusal("the volume of %s has the only copy of some writes (%s)".formatted(pod, risks));
@@ -196,6 +206,14 @@ final class ReplaceCommand {
   }
 
   private void pause() {
+    if (ordinal >= cluster.resource().number("spec.replicas")) {
+      if (!request().isEmpty()) {
+        withdraw();
+      }
+      throw new FailedException(
+          Exit.FAILURE,
+          "%s gets no new member, because the cluster was scaled down".formatted(pod));
+    }
     wait.pause(cluster.is("Ready") ? "waiting for the operator" : cluster.progress());
   }
 

@@ -322,6 +322,27 @@ class PluginTest {
   }
 
   @Test
+  void replaceEndsIfThePodIsScaledAway() throws IOException {
+    var asked = three("a1", "a1", READY);
+    answers(DEMO, asked, asked.replace("replicas: 3", "replicas: 1"));
+    run(1, "replace demo-1");
+    assertHas(err, "the cluster was scaled down");
+    assertEquals(List.of(WITHDRAWAL), changes());
+  }
+
+  @Test
+  void forceDeletesNothingForAClassThatDoesNotExist() throws IOException {
+    answer(
+        DEMO,
+        three("", "a1", NO_FREE_NODE)
+            .replace("replicas: 3", "replicas: 3, storage: {storageClassName: fsat}"));
+    answer("get pods", threePods("uid: old", "True"));
+    run(1, "replace demo-1 --force");
+    assertHas(err, "no storage class fsat");
+    assertEquals(List.of(), changes());
+  }
+
+  @Test
   void replaceStopsWaitingIfSomebodyCancels() throws IOException {
     answers(DEMO, three("a1", "a1", READY), three("", "a1", READY));
     run(1, "replace demo-1");

@@ -102,13 +102,9 @@ class VolumeGrowthIT {
     cluster.awaitSettled(1);
     cluster.patch("{\"storage\": {\"size\": \"100Ti\"}}");
     var claim = "get pvc data-typed-0 --output jsonpath='{.spec.resources.requests.storage}'";
-    Await.until("it is asked for", PATIENCE, () -> SCENARIO.kubectl(claim), s -> s.length() > 10);
+    Await.until("it is asked for", PATIENCE, () -> SCENARIO.kubectl(claim), "100Ti"::equals);
     cluster.patch("{\"storage\": {\"size\": \"50Ti\"}}");
-    Await.until(
-        "less is asked for",
-        PATIENCE,
-        () -> SCENARIO.kubectl(claim),
-        Long.toString(50L << 40)::equals);
+    Await.until("less is asked for", PATIENCE, () -> SCENARIO.kubectl(claim), "50Ti"::equals);
     awaitDriver(cluster);
     var smaller =
         SCENARIO.attempt(
@@ -126,7 +122,7 @@ class VolumeGrowthIT {
     enlarge("stays");
     cluster.awaitSettled(1);
     assertEquals(
-        Long.toString(50L << 40),
+        "50Ti",
         SCENARIO.kubectl(
             "get pvc data-stays-0 --output jsonpath={.spec.resources.requests.storage}"));
     System.out.println("a volume that could not grow: " + checker.finish());

@@ -29,7 +29,7 @@ class VolumeMoveIT {
     StorageClasses.delete(OTHER);
   }
 
-  /** The class and the requested bytes of each claim of the cluster, and of those of its tasks. */
+  /** The class and the requested size of each claim of the cluster, and of those of its tasks. */
   private static List<String> volumes(String cluster) {
     return SCENARIO
         .kubectl(
@@ -81,7 +81,7 @@ class VolumeMoveIT {
     Killer.kill(SCENARIO, moving.leader());
     cluster.awaitSettled(3);
     assertEquals(3, fewestVoters.getAsInt());
-    awaitVolumes("three", Collections.nCopies(3, OTHER + " " + (1024 << 20)));
+    awaitVolumes("three", Collections.nCopies(3, OTHER + " 1Gi"));
     var after = cluster.status();
     assertEquals(before.clusterId(), after.clusterId());
     assertTrue(Collections.disjoint(before.members().values(), after.members().values()));
@@ -115,7 +115,7 @@ class VolumeMoveIT {
     cluster.awaitSaid("AtRisk", "SizeKept", "keep their 20Gi");
     cluster.awaitSettled(3);
     assertEquals("never", cluster.field("kept.replaceUnreachableAfter"));
-    assertEquals(Collections.nCopies(3, OTHER + " " + (20L << 30)), volumes("forgot"));
+    assertEquals(Collections.nCopies(3, OTHER + " 20Gi"), volumes("forgot"));
     assertEquals(claims, SCENARIO.kubectl(uids));
     assertEquals(members, cluster.status().members());
     cluster.delete();
@@ -135,13 +135,13 @@ class VolumeMoveIT {
         "{\"storage\": {\"size\": \"512Mi\", \"allowShrink\": true, \"storageClassName\": \"%s\"}}"
             .formatted(OTHER));
     cluster.awaitSettled(1);
-    awaitVolumes("one", List.of(OTHER + " " + (512 << 20)));
+    awaitVolumes("one", List.of(OTHER + " 512Mi"));
     assertEquals(id, cluster.status().clusterId());
     System.out.println("one member moved: " + checker.finish());
 
     storage(cluster, "size", "\"256Mi\"");
     cluster.awaitSettled(1);
-    awaitVolumes("one", List.of(OTHER + " " + (256 << 20)));
+    awaitVolumes("one", List.of(OTHER + " 256Mi"));
     cluster.delete();
   }
 }

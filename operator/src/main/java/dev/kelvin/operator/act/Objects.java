@@ -9,6 +9,7 @@ import dev.kelvin.operator.children.Shape;
 import dev.kelvin.operator.decide.Step.ClaimId;
 import dev.kelvin.operator.facts.Facts;
 import dev.kelvin.operator.facts.Founding;
+import dev.kelvin.operator.facts.Sizes;
 import dev.kelvin.operator.facts.Task;
 import dev.kelvin.operator.facts.Tls.Mode;
 import dev.kelvin.operator.observe.Observation;
@@ -295,7 +296,7 @@ public final class Objects {
   }
 
   void growClaim(Names names, ClaimId claim, long bytes) {
-    var spec = Map.of("resources", Map.of("requests", Map.of("storage", Long.toString(bytes))));
+    var spec = Map.of("resources", Map.of("requests", Map.of("storage", Sizes.quantity(bytes))));
     patchClaim(
         names,
         claim,

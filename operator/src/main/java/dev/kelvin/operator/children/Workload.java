@@ -5,6 +5,7 @@ import dev.kelvin.operator.crd.Bootstrap;
 import dev.kelvin.operator.crd.NodeSettings;
 import dev.kelvin.operator.crd.Storage;
 import dev.kelvin.operator.crd.Tls.ClientCertificates;
+import dev.kelvin.operator.facts.Sizes;
 import dev.kelvin.operator.facts.Tls.Mode;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
@@ -123,7 +124,7 @@ final class Workload {
         .withAccessModes("ReadWriteOnce")
         .withStorageClassName(effective.storage().storageClassName())
         .withNewResources()
-        .addToRequests("storage", new Quantity(Long.toString(bytes)))
+        .addToRequests("storage", new Quantity(Sizes.quantity(bytes)))
         .endResources()
         .build();
   }

@@ -130,7 +130,7 @@ final class Claims implements Concern {
         .filter(claim -> claim.origin() == Claim.Origin.EARLIER_TEMPLATE && claim.capacity() == 0)
         .filter(claim -> view.facts().pod(claim.ordinal()).filter(Pod::started).isEmpty())
         .findFirst()
-        .map(claim -> delete(claim, "it got no volume, and the claim template has changed"));
+        .map(claim -> delete(claim, "it got no volume, and spec.storage has changed"));
   }
 
   /**

@@ -89,7 +89,7 @@ public final class Conditions {
         degraded,
         stalled,
         risk,
-        Hibernation.condition(view, step));
+        Hibernation.condition(view, step, progressing));
   }
 
   /** Members and backups are away on purpose. */
@@ -225,10 +225,10 @@ public final class Conditions {
     var target = operation.target();
     return switch (operation.kind()) {
       case RECOVER -> "recovering as " + target;
-      case FOUND -> "bootstrapping the cluster";
+      case FOUND -> "starting the cluster";
       case REPLACE -> "replacing the member of " + target;
-      case SCALE_UP, SCALE_DOWN -> "scaling to " + target;
-      case RESIZE -> "changing to " + target;
+      case SCALE_UP, SCALE_DOWN -> "scaling to replicas: " + operation.members();
+      case RESIZE -> "applying spec.storage, with " + target;
       case ROLLOUT -> "updating the pods";
       case MOVE -> "moving the members to new volumes";
       case HIBERNATE -> "stopping the pods for a hibernation";

@@ -1,5 +1,6 @@
 package dev.kelvin.operator.decide;
 
+import dev.kelvin.operator.facts.Operation;
 import dev.kelvin.operator.facts.Pod;
 import dev.kelvin.operator.facts.StatefulSet;
 import dev.kelvin.operator.facts.Task;
@@ -120,7 +121,7 @@ final class Hibernation implements Concern {
             + (view.facts().tasks().backups().wanted() ? "" : "; it has no spec.backup");
   }
 
-  static Condition condition(View view, Step step) {
+  static Condition condition(View view, Step step, Condition progressing) {
     if (!view.wanted().hibernate()) {
       return new Condition(
           Condition.Type.HIBERNATED, false, "Awake", "the spec asks for no hibernation");
@@ -132,7 +133,9 @@ final class Hibernation implements Concern {
         Condition.Type.HIBERNATED,
         false,
         STOPPING,
-        step instanceof Step.Wait(_, var message) ? message : "the pods are to stop");
+        step instanceof Step.Wait(_, var message) && view.isDuring(Operation.Kind.HIBERNATE)
+            ? message
+            : progressing.message());
   }
 
   /** The condition Available of a cluster whose hibernation {@link #hasBegun}. */

@@ -80,12 +80,7 @@ final class Misfits {
     var claims = ordinals.stream().flatMap(o -> view.facts().claim(o).stream()).toList();
     long neededBytes = claims.stream().mapToLong(c -> neededBytes(view, c)).max().orElse(0);
     if (neededBytes > view.wanted().volumeBytes()) {
-      return Optional.of(
-          new Trouble(
-              TOO_MUCH_DATA,
-              "no member moves, because storage.size may be too small for the data: raise it, for example to %dMi, or delete keys and compact"
-                  // A rounded number does not change the status with every write.
-                  .formatted(2 * Long.highestOneBit(Math.max(1, neededBytes >> 20)))));
+      return Optional.of(tooMuchData(neededBytes));
     }
     return claims.stream()
         .filter(claim -> isLarger(view, claim) && !view.wanted().allowShrink())
@@ -97,6 +92,31 @@ final class Misfits {
                     WOULD_SHRINK,
                     "%s does not move, because its new volume would be smaller: set storage.size to %s, or storage.allowShrink to true"
                         .formatted(view.pod(claim.ordinal()), Sizes.quantity(claim.bytes()))));
+  }
+
+  /** Why pods with the ephemeral storage in the spec cannot take the place of larger ones. */
+  static Optional<Trouble> ephemeralObstacle(View view) {
+    return view.facts()
+        .recorded()
+        .volumes()
+        .filter(_ -> view.wanted().ephemeral())
+        .flatMap(
+            wanted ->
+                view.ours()
+                    .map(NodeStatus::disk)
+                    .filter(disk -> disk.sizeBytes() > wanted.bytes())
+                    .map(disk -> VOLUME_PER_STORE * disk.storeBytes())
+                    .max(Long::compare)
+                    .filter(neededBytes -> neededBytes > wanted.bytes()))
+        .map(Misfits::tooMuchData);
+  }
+
+  private static Trouble tooMuchData(long neededBytes) {
+    return new Trouble(
+        TOO_MUCH_DATA,
+        "no member moves, because storage.size may be too small for the data: raise it, for example to %dMi, or delete keys and compact"
+            // A rounded number does not change the status with every write.
+            .formatted(2 * Long.highestOneBit(Math.max(1, neededBytes >> 20))));
   }
 
   private static long neededBytes(View view, Claim claim) {

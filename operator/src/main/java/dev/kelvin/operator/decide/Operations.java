@@ -213,7 +213,7 @@ final class Operations {
     return switch (kind) {
       case RECOVER -> view.founding().map(f -> View.hex(f.clusterId())).orElse("");
       case FOUND -> view.founding().isPresent() ? "the first member starts" : "pods start";
-      case HIBERNATE -> view.facts().pods().size() + " pods left";
+      case HIBERNATE -> "pods left: " + view.facts().pods().size();
       case REPLACE, SCALE_UP, SCALE_DOWN ->
           view.members().stream()
               .sorted(Comparator.comparingInt(m -> m.ordinal()))
@@ -223,7 +223,7 @@ final class Operations {
                           + (m.learner() ? " (learner)" : ""))
               .collect(Collectors.joining(", ", "members ", ""));
       case RESIZE ->
-          "%d volumes have that size"
+          "claims that are large enough: %d"
               .formatted(
                   view.facts().claims().stream()
                       .filter(c -> c.bytes() >= view.wanted().volumeBytes())

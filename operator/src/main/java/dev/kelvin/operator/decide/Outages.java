@@ -50,7 +50,7 @@ final class Outages {
     }
     return due(view, pod)
         .map(time -> time.truncatedTo(ChronoUnit.SECONDS))
-        .map("the operator gives the pod up from %s on"::formatted)
+        .map("the operator waits for it until %s"::formatted)
         .orElse("the pod waits for it, because spec.replaceUnreachableAfter is never");
   }
 }

@@ -67,10 +67,10 @@ final class Removal {
     if (staying.size() < view.size()) {
       return View.wait(
           "QuorumAtRisk",
-          "%s leaves once %d other pods are healthy voters and ready, which %d are",
+          "%s leaves once enough other pods are ready and healthy voters (%d of %d)",
           name,
-          view.size(),
-          staying.size());
+          staying.size(),
+          view.size());
     }
     return staying.stream()
         .filter(voter -> view.losesVolume(voter.ordinal()) && !view.losesVolume(member.ordinal()))

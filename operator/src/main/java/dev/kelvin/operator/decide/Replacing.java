@@ -101,7 +101,9 @@ final class Replacing {
           ? View.wait("QuorumAtRisk", "%s moves when it is healthy", name)
           : Optional.empty();
     }
-    return Spread.hasRoom(view, member.ordinal()) ? Optional.empty() : Spare.noFreeNode().await();
+    return Spread.hasRoom(view, member.ordinal())
+        ? Optional.empty()
+        : Spare.noFreeNode(view, replacement).await();
   }
 
   private static boolean isVoter(View view, int ordinal) {
@@ -153,10 +155,10 @@ final class Replacing {
     boolean intact = claim.isPresent() || view.wanted().ephemeral();
     if (intact && pod.node().isEmpty() && pod.ordinal() < view.size() && isSpareInTheWay(view)) {
       return View.wait(
-          "SparePending", "%s gets a new volume when the spare pod has joined or ended", name);
+          "SparePending", "%s is created again when the spare pod has joined or ended", name);
     }
     if (intact && stranded && !Spread.hasRoom(view, -1)) {
-      return Spare.noFreeNode().await();
+      return Spare.noFreeNode(view, replacement).await();
     }
     if (claim.isPresent()) {
       return Optional.of(Claims.replace(view, claim.get(), replacement));
@@ -211,6 +213,6 @@ final class Replacing {
   private static String progress(View view, Replacement replacement) {
     return next(view, replacement).orElse(null) instanceof Step.Wait(_, var message)
         ? "its replacement waits: " + message
-        : "the operator replaces the pod and its volume";
+        : "the operator replaces its member";
   }
 }

@@ -1,6 +1,7 @@
 package dev.kelvin.operator.decide;
 
 import dev.kelvin.operator.facts.Member;
+import dev.kelvin.operator.facts.NodeStatus;
 import dev.kelvin.operator.facts.Pod;
 import java.util.Comparator;
 import java.util.List;
@@ -23,11 +24,10 @@ final class Rollout implements Concern {
     if (outdated.isEmpty()) {
       return awaitNew(view);
     }
-    var waiting = awaitNew(view);
-    if (waiting.isPresent()) {
-      return waiting;
-    }
-    return next(view, outdated);
+    return Misfits.ephemeralObstacle(view)
+        .flatMap(Trouble::await)
+        .or(() -> awaitNew(view))
+        .or(() -> next(view, outdated));
   }
 
   static List<Pod> outdated(View view) {
@@ -45,7 +45,8 @@ final class Rollout implements Concern {
         return View.wait("PodRestarts", "waiting for %s to come back", view.pod(ordinal));
       }
       if (!view.outdated(pod.get()) && !well(view, pod.get())) {
-        var trouble = pod.get().trouble();
+        var trouble =
+            lacksSpace(view, pod.get()) ? "it is short of disk space" : pod.get().trouble();
         return View.wait(
             "PodNotWell",
             "waiting for the new pod %s to become ready%s",
@@ -61,7 +62,16 @@ final class Rollout implements Concern {
   }
 
   private static boolean well(View view, Pod pod) {
-    return pod.ready() && member(view, pod).filter(view::healthy).isPresent();
+    return pod.ready()
+        && member(view, pod).filter(view::healthy).isPresent()
+        && !lacksSpace(view, pod);
+  }
+
+  /** Kubernetes evicts a pod whose ephemeral storage overflows, and its data end with it. */
+  private static boolean lacksSpace(View view, Pod pod) {
+    return view.wanted().ephemeral()
+        && pod.node().filter(NodeStatus::shortOfSpace).isPresent()
+        && !view.ours().allMatch(NodeStatus::shortOfSpace);
   }
 
   private static Optional<Member> member(View view, Pod pod) {
@@ -94,12 +104,12 @@ final class Rollout implements Concern {
       return view.losesData(pod.ordinal())
           ? View.wait(
               "DataWouldBeLost",
-              "%s is the only member and its data would end with the pod: it can be made anew only with replicas: 3",
+              "%s is the only member and its data would end with the pod: run kubectl kelvin replace %1$s, or set replicas: 3",
               name)
           : delete(pod);
     }
     if (!view.mayMiss(member.get())) {
-      return view.quorumAtRisk("%s is made anew once the other voters are a healthy quorum", name);
+      return view.quorumAtRisk("%s restarts once the other voters are a healthy quorum", name);
     }
     if (view.leads(member.get())) {
       return successor(view)
@@ -107,7 +117,7 @@ final class Rollout implements Concern {
               to ->
                   Optional.of(
                       new Step.Transfer(
-                          view.cluster(), to.id(), to.ordinal(), name + " is to be made anew")))
+                          view.cluster(), to.id(), to.ordinal(), name + " is to restart")))
           .orElseGet(() -> view.quorumAtRisk("%s leads, and nobody can take over yet", name));
     }
     return delete(pod);

@@ -4,6 +4,7 @@ import dev.kelvin.operator.facts.Claim;
 import dev.kelvin.operator.facts.Member;
 import dev.kelvin.operator.facts.NodeStatus;
 import dev.kelvin.operator.facts.Pod;
+import dev.kelvin.operator.facts.Sizes;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -88,7 +89,8 @@ final class Spare {
 
   /** What a replacement lacks while the spare is no voter. */
   static Trouble awaited(View view, Replacement replacement) {
-    return unfit(view, replacement).orElseGet(() -> awaited(view));
+    return unfit(view, replacement)
+        .orElseGet(() -> Spread.hasRoom(view, -1) ? pending(view) : noFreeNode(view, replacement));
   }
 
   /** A member that is lost is replaced by whatever the spec says. */
@@ -97,12 +99,9 @@ final class Spare {
         .filter(_ -> replacement.cause() != Replacement.Cause.UNREACHABLE);
   }
 
-  private static Trouble awaited(View view) {
+  private static Trouble pending(View view) {
     int ordinal = view.size();
     var name = view.pod(ordinal);
-    if (!Spread.hasRoom(view, -1)) {
-      return noFreeNode();
-    }
     var trouble = view.facts().pod(ordinal).map(Pod::trouble).orElse("");
     return misplaced(view, ordinal)
         .orElse(
@@ -114,10 +113,23 @@ final class Spare {
                         .formatted(name, trouble)));
   }
 
-  static Trouble noFreeNode() {
+  static Trouble noFreeNode(View view, Replacement replacement) {
+    var wanted = view.wanted();
+    var pod = view.pod(replacement.ordinal());
+    var cause =
+        replacement.cause() != Replacement.Cause.MISFIT
+            ? pod + " is to be replaced"
+            : "%s is to move to %s of %s, as spec.storage says"
+                .formatted(
+                    pod,
+                    Sizes.quantity(wanted.volumeBytes()),
+                    wanted.storageClass().isEmpty()
+                        ? "the default class"
+                        : "the class " + wanted.storageClass());
     return new Trouble(
         NO_FREE_NODE,
-        "a new member needs a Kubernetes node without a member, and none is ready and uncordoned: add one, or do with a voter less for a while by kubectl kelvin replace POD --force");
+        "%s, which needs a Kubernetes node without a member, and none is ready and uncordoned: add one, or run kubectl kelvin replace %s --force, which costs a voter meanwhile, and can put two members on one node"
+            .formatted(cause, pod));
   }
 
   /** Another attempt would take another volume, so only a person decides on it. */

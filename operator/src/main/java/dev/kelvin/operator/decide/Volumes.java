@@ -168,8 +168,14 @@ final class Volumes implements Concern {
         troubles.add(
             new Trouble(
                 BEING_DELETED,
-                "volume claim %s is being deleted, and its data ends with the pod: leave the pod alone, and run kubectl kelvin replace %s"
-                    .formatted(view.claim(claim.ordinal()), view.pod(claim.ordinal()))));
+                "volume claim %s is being deleted, and its data ends with the pod: leave the pod alone%s"
+                    .formatted(
+                        view.claim(claim.ordinal()),
+                        view.memberAt(claim.ordinal())
+                                .filter(m -> m.id() == view.wanted().replacedMember())
+                                .isPresent()
+                            ? " until its member is replaced"
+                            : ", and run kubectl kelvin replace " + view.pod(claim.ordinal()))));
       } else if (!claim.deleting()
           && claim.capacity() == 0
           && !Spare.isPending(view, claim.ordinal())

@@ -9,6 +9,7 @@ import org.jspecify.annotations.NullMarked;
 public final class Sizes {
   private static final List<Map.Entry<String, Long>> UNITS =
       List.of(
+          Map.entry("Ti", 1L << 40),
           Map.entry("Gi", 1L << 30),
           Map.entry("G", 1_000_000_000L),
           Map.entry("Mi", 1L << 20),

@@ -251,7 +251,7 @@ class ObjectsTest {
   void aVolumeGrowsByItsClaim() {
     objects.growClaim(NAMES, new ClaimId(1, "c-1"), 2048);
     assertEquals("c-1", only().body().at("/metadata/uid").asText());
-    assertEquals("2048", only().body().at("/spec/resources/requests/storage").asText());
+    assertEquals("2Ki", only().body().at("/spec/resources/requests/storage").asText());
   }
 
   @Test

@@ -115,8 +115,8 @@ class WorkloadTest {
     assertEquals("data", claim.getMetadata().getName());
     assertEquals("fast", claim.getSpec().getStorageClassName());
     assertEquals(
-        Long.toString(10L << 30),
-        claim.getSpec().getResources().getRequests().get("storage").getAmount());
+        "10Gi",
+        claim.getSpec().getResources().getRequests().get("storage").toString());
   }
 
   @Test

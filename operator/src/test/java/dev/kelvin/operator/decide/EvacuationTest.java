@@ -95,10 +95,10 @@ class EvacuationTest {
   void bothTheOutageAndTheSilenceMustHaveLasted() {
     var given = stranded(3);
     given.pod(2).unreachable = DUE.plusSeconds(1);
-    assertWaits(given, "from 2026-01-01T12:00:01Z on");
+    assertWaits(given, "until 2026-01-01T12:00:01Z");
     given = stranded(3);
     given.outages.put(2, new Outage(DUE.plusSeconds(2), false));
-    assertWaits(given, "from 2026-01-01T12:00:02Z on");
+    assertWaits(given, "until 2026-01-01T12:00:02Z");
   }
 
   @Test

@@ -8,14 +8,34 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kelvin.operator.decide.Step.ClaimId;
 import dev.kelvin.operator.facts.Claim;
 import dev.kelvin.operator.facts.Member;
+import dev.kelvin.operator.facts.NodeStatus;
 import dev.kelvin.operator.facts.NodeStatus.State;
 import dev.kelvin.operator.facts.Operation;
 import dev.kelvin.operator.facts.Operation.Kind;
+import dev.kelvin.operator.facts.VolumeSpec;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class RolloutTest {
+  @Test
+  void ephemeralMembersStayIfTheirDataWouldNotFitTheNewPods() {
+    var given = Given.cluster(3);
+    given.ephemeral = true;
+    given.outdated(0, 1, 2);
+    given.pods.values().forEach(pod -> pod.disk = new NodeStatus.Disk(100, 0, 100, false, 4));
+    assertEquals("DataDoesNotFit", given.waits());
+    given.volumes = Optional.of(new VolumeSpec(12, "", Set.of()));
+    assertInstanceOf(Step.DeletePod.class, given.step());
+    given.pod(2).revision = "new";
+    given.pod(2).shortOfSpace = true;
+    assertEquals("PodNotWell", given.waits());
+    given.outdated(2);
+    given.leader = 1;
+    assertEquals(2, assertInstanceOf(Step.DeletePod.class, given.step()).ordinal());
+  }
+
   private static int deleted(Given given) {
     return assertInstanceOf(Step.DeletePod.class, given.step()).ordinal();
   }
@@ -34,8 +54,7 @@ class RolloutTest {
     var given = Given.cluster(3);
     given.leader = 1;
     given.outdated(1);
-    assertEquals(
-        new Step.Transfer(Given.CLUSTER, 102, 2, "demo-1 is to be made anew"), given.step());
+    assertEquals(new Step.Transfer(Given.CLUSTER, 102, 2, "demo-1 is to restart"), given.step());
     given.leader = 0;
     assertEquals(1, deleted(given));
   }

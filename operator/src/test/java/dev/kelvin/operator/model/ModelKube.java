@@ -9,6 +9,7 @@ import dev.kelvin.operator.facts.Tls.Mode;
 import dev.kelvin.operator.facts.Wanted;
 import dev.kelvin.operator.model.ModelMachines.Machine;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -171,10 +172,11 @@ final class ModelKube {
       set.settled = true;
       scale();
     }
+    pods.values().stream()
+        .filter(pod -> pod.machine == null && !pod.deleting)
+        .sorted(Comparator.comparing(pod -> pod.created))
+        .forEach(pod -> machines.schedule(pod, this));
     for (var pod : pods.values()) {
-      if (pod.machine == null && !pod.deleting) {
-        machines.schedule(pod, this);
-      }
       if (!pod.running
           && !pod.deleting
           && pod.deadFor == 0
