@@ -114,9 +114,7 @@ class WorkloadTest {
             .getFirst();
     assertEquals("data", claim.getMetadata().getName());
     assertEquals("fast", claim.getSpec().getStorageClassName());
-    assertEquals(
-        "10Gi",
-        claim.getSpec().getResources().getRequests().get("storage").toString());
+    assertEquals("10Gi", claim.getSpec().getResources().getRequests().get("storage").toString());
   }
 
   @Test
