@@ -59,6 +59,8 @@ final class Queries {
     while (selectors.find()) {
       var name = selectors.group(1);
       if (name.startsWith("kelvin_cluster_") || name.startsWith("kelvin_operator_")) {
+        // The operator labels its series with the name of the KvCluster.
+        labels.add("name");
         continue;
       }
       ofNodes = true;
